@@ -7,7 +7,7 @@ import io.grape.transport.NodeTransport;
 import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.WakeableIdle;
 import io.grape.vectors.VectorsWarmup;
-import io.grape.vectors.collection.ThreadPriority;
+import io.grape.vectors.priority.ThreadPriority;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

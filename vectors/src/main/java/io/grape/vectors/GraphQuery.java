@@ -28,9 +28,6 @@ final class GraphQuery implements AutoCloseable {
 
     private static final int FEW_ROWS_AHEAD = 4;
 
-    /** Rows of a tail by which is told whether most are dead. */
-    private static final int ROWS_LOOKED_AT = 64;
-
     private final GraphSearcher searcher;
     private final StoreRows rows;
     private final int dimension;
@@ -41,7 +38,7 @@ final class GraphQuery implements AutoCloseable {
 
     GraphQuery(StoreGraph graph, StoreRows rows) {
         this.searcher = new GraphSearcher(graph.graph());
-        this.tail = new TailScan(graph.tail());
+        this.tail = new TailScan(graph.tail(), searcher);
         this.rows = rows;
         this.dimension = graph.graph().config().dimension();
     }
@@ -49,7 +46,9 @@ final class GraphQuery implements AutoCloseable {
     /** Rows that the next search covers; call it before the snapshot is taken. */
     @HotPath
     int begin() {
-        return searcher.begin();
+        int linked = searcher.begin();
+        tail.begin(linked);
+        return linked;
     }
 
     /** Nodes that the graph has, dead ones included. */
@@ -121,11 +120,7 @@ final class GraphQuery implements AutoCloseable {
             }
             ahead = read;
             for (int i = first; i < end; i++) {
-                int row = lost.row(i);
-                Segment segment = segments[rows.segment(row)];
-                if (scan.mayFind(segment, rows.ordinal(row), snapshot)) {
-                    scan.offerExactly(segment, rows.ordinal(row));
-                }
+                offer(lost.row(i), scan, segments, snapshot);
             }
             scan.countScanned(end - first);
         }
@@ -140,77 +135,40 @@ final class GraphQuery implements AutoCloseable {
     @HotPath
     void scanTail(int linked, int beam, RowScan scan, Segment[] segments, long snapshot) {
         int next = linked;
-        if (tail.begin(linked)) {
+        if (tail.from() < tail.end()) {
             scan.scanRange(linked, tail.from(), segments, snapshot);
-            tail.prepare(searcher.vector(), beam);
-            boolean checks = !scan.acceptsAll();
-            while (tail.nextRound() && !scan.stopIfExpired()) {
-                int kept = keepNearest(checks, scan, segments, snapshot);
-                if (!checks && areMostlyDead(kept, scan, segments, snapshot)) {
-                    // They took the places of others.
-                    checks = true;
-                    tail.repeatRound();
-                    kept = keepNearest(true, scan, segments, snapshot);
-                }
-                offerKept(kept, scan, segments, snapshot);
+            tail.prepare(beam);
+            while (tail.hasNext() && !scan.stopIfExpired()) {
+                offerPicked(tail.pick(scan.worstDistance()), scan, segments, snapshot);
             }
             next = tail.end();
         }
         scan.scanRange(next, Integer.MAX_VALUE, segments, snapshot);
     }
 
-    /** Has the nearest rows of a round kept, of all or of those that may be found; returns how many. */
+    /** Compares the rows that are picked and may be found. */
     @HotPath
-    private int keepNearest(boolean checks, RowScan scan, Segment[] segments, long snapshot) {
-        while (tail.next() && !scan.stopIfExpired()) {
-            int count = tail.pick(scan.worstDistance());
-            for (int i = 0; i < count; i++) {
-                if (!checks || mayFind(tail.picked(i), scan, segments, snapshot)) {
-                    tail.keep(i);
-                }
-            }
-        }
-        return tail.keptCount();
-    }
-
-    /** Whether most of the rows that are kept may not be found, by some of them. */
-    @HotPath
-    private boolean areMostlyDead(int kept, RowScan scan, Segment[] segments, long snapshot) {
-        int looked = Math.min(kept, ROWS_LOOKED_AT);
-        int found = 0;
-        for (int i = 0; i < looked; i++) {
-            found += mayFind(tail.kept(i), scan, segments, snapshot) ? 1 : 0;
-        }
-        return 2 * found < looked;
-    }
-
-    @HotPath
-    private boolean mayFind(int row, RowScan scan, Segment[] segments, long snapshot) {
-        int number = rows.segment(row);
-        // A segment that is not there was made behind the snapshot.
-        return number < segments.length && scan.mayFind(segments[number], rows.ordinal(row), snapshot);
-    }
-
-    /** Compares the rows that are kept and may be found. */
-    @HotPath
-    private void offerKept(int kept, RowScan scan, Segment[] segments, long snapshot) {
-        int offered = 0;
-        for (int first = 0; first < kept; first += ROWS_AHEAD) {
-            int end = Math.min(kept, first + ROWS_AHEAD);
+    private void offerPicked(int count, RowScan scan, Segment[] segments, long snapshot) {
+        for (int first = 0; first < count; first += ROWS_AHEAD) {
+            int end = Math.min(count, first + ROWS_AHEAD);
             long read = 0;
             for (int i = first; i < end; i++) {
-                read += rows.touch(tail.kept(i));
+                read += rows.touch(tail.picked(i));
             }
             ahead = read;
             for (int i = first; i < end; i++) {
-                int row = tail.kept(i);
-                if (mayFind(row, scan, segments, snapshot)) {
-                    scan.offerExactly(segments[rows.segment(row)], rows.ordinal(row));
-                    offered++;
-                }
+                offer(tail.picked(i), scan, segments, snapshot);
             }
         }
-        scan.countScanned(offered);
+        scan.countScanned(count);
+    }
+
+    @HotPath
+    private void offer(int row, RowScan scan, Segment[] segments, long snapshot) {
+        Segment segment = segments[rows.segment(row)];
+        if (scan.mayFind(segment, rows.ordinal(row), snapshot)) {
+            scan.offerExactly(segment, rows.ordinal(row));
+        }
     }
 
     /** Whether k of those found may be returned. */

@@ -128,8 +128,7 @@ final class KernelWarmup {
         int[] picked = new int[sums.length];
         untilCompiled(() -> {
             CentreScores.score(vector, components, known, known);
-            SignBounds.pick(
-                    sums, numbers, numbers, numbers, 0, sums.length, 1, 1, 1, 1, 0, Float.MAX_VALUE, numbers, picked);
+            SignBounds.pick(sums, numbers, numbers, sums.length, 1, 1, 0, picked);
         });
     }
 

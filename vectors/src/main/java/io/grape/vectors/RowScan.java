@@ -220,12 +220,6 @@ final class RowScan {
         }
     }
 
-    /** Whether every live row may be found. */
-    @HotPath
-    boolean acceptsAll() {
-        return acceptsAll;
-    }
-
     /** Whether a row lived at the snapshot, and the parameters let it through. */
     @HotPath
     boolean mayFind(Segment segment, int ordinal, long snapshot) {

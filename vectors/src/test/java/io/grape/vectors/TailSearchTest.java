@@ -6,11 +6,17 @@ import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.VectorShape;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,11 +139,16 @@ class TailSearchTest {
                 Searcher exact = store.newSearcher()) {
             fill(store, random, dimension, LINKED);
             GraphSearchTest.drain(indexer);
+            hitsOfNext(random, dimension, searcher, exact);
             float[][] vectors = new float[200][];
             Arrays.setAll(vectors, id -> near(random, dimension));
             for (int row = 0; row < 80 * vectors.length; row++) {
                 int id = row % vectors.length;
                 put(store, LINKED + id, row, vectors[id]);
+                if (id == 0) {
+                    // They have codes before they die.
+                    indexer.buildWork(0);
+                }
             }
             code(indexer);
             int hits = 0;
@@ -145,8 +156,94 @@ class TailSearchTest {
             for (int i = 0; i < queries; i++) {
                 hits += hitsOfNext(random, dimension, searcher, exact);
                 assertThat(searcher.exact()).isFalse();
+                assertThat(searcher.scanned()).isLessThan(indexer.backlog() / 2);
             }
             assertThat(hits).isGreaterThanOrEqualTo(K * queries * 98 / 100);
+        }
+    }
+
+    @Test
+    void everyRowIsFoundWhileTheTailIsCodedAgainAroundNewCentres() {
+        int dimension = 32;
+        Random random = new Random(11);
+        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+                Searcher searcher = store.newSearcher()) {
+            fill(store, random, dimension, LINKED);
+            GraphSearchTest.drain(indexer);
+            List<float[]> written = new ArrayList<>();
+            // Centres are made at some 1,300 rows, and again at four times as many.
+            for (int turn = 0; turn < 600; turn++) {
+                for (int i = 0; i < 20; i++) {
+                    written.add(near(random, dimension));
+                    put(store, store.rowCount(), 1, written.getLast());
+                }
+                indexer.buildWork(0);
+                int wanted = random.nextInt(written.size());
+                searcher.search(buffer(written.get(wanted)), 0, 2, BEAM);
+                assertThat(searcher.idLeast(0)).isEqualTo(LINKED + wanted).isNotEqualTo(searcher.idLeast(1));
+                assertThat(searcher.scanned()).as("turn %d", turn).isLessThan(turn < 60 ? ROWS : 200);
+            }
+        }
+    }
+
+    @Test
+    void aTailHasSignsEvenIfTheDiskHasNoRoomForItsNodes() {
+        int dimension = 100;
+        Random random = new Random(13);
+        AtomicLong usableBytes = new AtomicLong(Long.MAX_VALUE);
+        PointStoreConfig config = new PointStoreConfig(
+                directory,
+                new VectorShape(dimension, Metric.COSINE),
+                1 << 12,
+                1 << 17,
+                1 << 28,
+                1 << 13,
+                _ -> usableBytes.get());
+        try (PointStore store = PointStore.open(config);
+                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+                Searcher searcher = store.newSearcher();
+                Searcher exact = store.newSearcher()) {
+            fill(store, random, dimension, LINKED);
+            GraphSearchTest.drain(indexer);
+            hitsOfNext(random, dimension, searcher, exact);
+            fill(store, random, dimension, ROWS);
+            usableBytes.set(0);
+            code(indexer);
+            int hits = 0;
+            for (int i = 0; i < 30; i++) {
+                hits += hitsOfNext(random, dimension, searcher, exact);
+                assertThat(searcher.scanned()).isLessThan(ROWS / 4);
+            }
+            assertThat(hits).isGreaterThanOrEqualTo(K * 30 * 98 / 100);
+            assertThat(indexer.buildWork(10)).as("the last file has room").isPositive();
+        }
+    }
+
+    /** Replicas are searched or not as clients please, and must come to the same graph. */
+    @Test
+    void codesThatWereWrittenEarlyLeaveTheGraphAsItWouldHaveBeen() throws IOException {
+        int dimension = 120;
+        for (String replica : List.of("searched", "not")) {
+            Random random = new Random(15);
+            try (PointStore store = PointStore.open(config(directory.resolve(replica), dimension, Metric.COSINE));
+                    GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+                    Searcher searcher = store.newSearcher()) {
+                fill(store, random, dimension, LINKED);
+                GraphSearchTest.drain(indexer);
+                fill(store, random, dimension, ROWS);
+                if (replica.equals("searched")) {
+                    searcher.search(buffer(near(random, dimension)), 0, K, BEAM);
+                }
+                code(indexer);
+                assertThat(Files.exists(store.directory().resolve("graph-9"))).isEqualTo(replica.equals("searched"));
+                GraphSearchTest.drain(indexer);
+            }
+        }
+        for (int file = 0; file <= ROWS / 256; file++) {
+            assertThat(Files.mismatch(
+                            directory.resolve("searched/graph-" + file), directory.resolve("not/graph-" + file)))
+                    .isEqualTo(-1);
         }
     }
 

@@ -14,6 +14,7 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Searches on a schedule, first while nothing else happens, then while points arrive and one thread links what it can. What is not linked yet
- * is scanned by every search, so the stretch gets harder the longer it lasts; at its end the table says how much that was.
+ * is scanned by every search, so the stretch gets harder the longer it lasts; at its end the table says how much that was, and how
+ * many of the nearest were found then. Last, the same points are searched when all are linked.
  */
 public final class ArrivalBenchmark {
     private static final long BUDGET_BYTES = 16L << 30;
@@ -43,8 +45,9 @@ public final class ArrivalBenchmark {
      * @param searches a second, of one thread
      * @param beam     of each search
      * @param seconds  of each stretch
+     * @param nice     added to the value of the threads that search and write, where the system allows it
      */
-    public record Settings(int arrivals, int searches, int beam, double seconds) {}
+    public record Settings(int arrivals, int searches, int beam, double seconds, int nice) {}
 
     private ArrivalBenchmark(
             VectorSet set, Settings settings, VectorCollection collection, PointFeed feed, PrintWriter out) {
@@ -90,20 +93,32 @@ public final class ArrivalBenchmark {
             // What searches run while rows wait is other code, which has to be compiled too.
             arrive(schedule, settings.seconds() / 2);
             awaitLinked(links);
+            // Only now, as a node does when its kernels are compiled. The thread that writes inherits it.
+            int nice = ThreadPriority.add(settings.nice()) ? settings.nice() : 0;
+            double idleRecall = schedule.recall();
             SearchSchedule.Outcome idle = schedule.run(settings.searches(), settings.seconds());
             int before = feed.added();
             SearchSchedule.Outcome busy = arrive(schedule, settings.seconds());
-            Report report = report(directory, before);
-            report.row("idle", row(idle, idle, 0, 0));
             double rate = (feed.added() - before) / settings.seconds();
-            report.row("points arrive", row(busy, idle, rate, (double) collection.tailRows()));
+            double[] arriving = row(busy, idle, rate, (double) collection.tailRows(), schedule.recall());
+            awaitLinked(links);
+            SearchSchedule.Outcome after = schedule.run(settings.searches(), settings.seconds());
+            Report report =
+                    report(directory, before).fact("nice value of those that search and write", Integer.toString(nice));
+            report.row("idle", row(idle, idle, 0, 0, idleRecall));
+            report.row("points arrive", arriving);
+            report.row("idle, all of them linked", row(after, idle, 0, 0, schedule.recall()));
             return report;
+        } finally {
+            ThreadPriority.reset();
         }
     }
 
     /** Searches while points arrive. */
     private SearchSchedule.Outcome arrive(SearchSchedule schedule, double seconds) {
-        try (Background arrivals = Background.run("arrivals", ended -> feed.addAt(settings.arrivals(), ended))) {
+        // No more than were planned, even if the searches fall behind: the next stretch needs the others.
+        int count = Math.min(set.rows(), feed.added() + (int) (settings.arrivals() * seconds));
+        try (Background arrivals = Background.run("arrivals", ended -> feed.addAt(settings.arrivals(), count, ended))) {
             SearchSchedule.Outcome outcome = schedule.run(settings.searches(), seconds);
             arrivals.check();
             return outcome;
@@ -131,7 +146,7 @@ public final class ArrivalBenchmark {
     }
 
     private static double[] row(
-            SearchSchedule.Outcome outcome, SearchSchedule.Outcome idle, double arrivals, double tail) {
+            SearchSchedule.Outcome outcome, SearchSchedule.Outcome idle, double arrivals, double tail, double recall) {
         return new double[] {
             arrivals,
             outcome.searches(),
@@ -140,7 +155,8 @@ public final class ArrivalBenchmark {
             outcome.micros(99.9),
             outcome.serviceMicros(99),
             outcome.micros(99) / idle.micros(99),
-            tail
+            tail,
+            recall
         };
     }
 
@@ -155,7 +171,8 @@ public final class ArrivalBenchmark {
                                 Column.lower("p99.9 us", 0),
                                 Column.lower("p99 of the search alone us", 0),
                                 Column.lower("p99 to idle", 2),
-                                Column.lower("rows not linked at the end", 0)))
+                                Column.lower("rows not linked at the end", 0),
+                                Column.higher("recall@10 at the end", 3)))
                 .facts(Machine.describe(directory.toAbsolutePath().getParent()))
                 .fact("vectors", linked + " of " + set.dimension() + " components before any arrive")
                 .fact("searches", settings.searches() + " a second from one thread; latency from the intended time")

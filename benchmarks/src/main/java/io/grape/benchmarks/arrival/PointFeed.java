@@ -42,13 +42,13 @@ final class PointFeed {
         }
     }
 
-    /** Adds so many a second until told to end, or until there are no more. */
-    void addAt(int perSecond, Background.Ended ended) {
+    /** Adds so many a second until told to end, or until {@code count} were added in all. */
+    void addAt(int perSecond, int count, Background.Ended ended) {
         long beginNs = System.nanoTime();
         int first = added;
-        while (!ended.isEnded() && added < rows.count()) {
+        while (!ended.isEnded() && added < count) {
             long due = first + (System.nanoTime() - beginNs) * perSecond / TimeUnit.SECONDS.toNanos(1);
-            addThrough((int) Math.min(due, rows.count()));
+            addThrough((int) Math.min(due, count));
             LockSupport.parkNanos(PAUSE_NS);
         }
     }

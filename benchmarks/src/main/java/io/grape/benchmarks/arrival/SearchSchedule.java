@@ -3,7 +3,12 @@ package io.grape.benchmarks.arrival;
 import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.vectors.Searcher;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -13,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SearchSchedule {
     private static final int K = 10;
+    private static final int RECALL_QUERIES = 300;
     private static final long HIGHEST_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Searcher searcher;
@@ -56,7 +62,7 @@ final class SearchSchedule {
         long count = (long) (seconds * perSecond);
         long beginNs = System.nanoTime();
         for (long i = 0; i < count; i++) {
-            prepare();
+            prepare(next++);
             long intendedNs = beginNs + i * intervalNs;
             await(intendedNs);
             long startNs = System.nanoTime();
@@ -68,8 +74,31 @@ final class SearchSchedule {
         return outcome;
     }
 
-    private void prepare() {
-        queries.read(next++ % queries.count(), row);
+    /** Returns the share of the nearest that searches find now. No point may arrive until it returns; rows may be linked. */
+    double recall() {
+        int count = Math.min(RECALL_QUERIES, queries.count());
+        List<Set<Long>> found = new ArrayList<>();
+        // All of these first: the exact ones take seconds, in which the tail shrinks.
+        for (int i = 0; i < count; i++) {
+            prepare(i);
+            found.add(ids(searcher.search(query, 0, K, beam)));
+        }
+        long hits = 0;
+        for (int i = 0; i < count; i++) {
+            prepare(i);
+            hits += ids(searcher.search(query, 0, K)).stream()
+                    .filter(found.get(i)::contains)
+                    .count();
+        }
+        return (double) hits / (K * count);
+    }
+
+    private Set<Long> ids(int count) {
+        return IntStream.range(0, count).mapToObj(searcher::idLeast).collect(Collectors.toSet());
+    }
+
+    private void prepare(int number) {
+        queries.read(number % queries.count(), row);
         for (int i = 0; i < row.length; i++) {
             query.putFloat(i * Float.BYTES, row[i], ByteOrder.LITTLE_ENDIAN);
         }

@@ -39,6 +39,13 @@ final class ArrivalsCommand implements Callable<Integer> {
     private double seconds;
 
     @Option(
+            names = "--nice",
+            defaultValue = "-10",
+            description =
+                    "Of the threads that search and write, where the system allows it (default: ${DEFAULT-VALUE}, as in a node).")
+    private int nice;
+
+    @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
@@ -54,8 +61,8 @@ final class ArrivalsCommand implements Callable<Integer> {
                 work,
                 bench.isQuick() ? 30_000 : Integer.MAX_VALUE);
         ArrivalBenchmark.Settings settings = bench.isQuick()
-                ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2)
-                : new ArrivalBenchmark.Settings(rate, searches, beam, seconds);
+                ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2, nice)
+                : new ArrivalBenchmark.Settings(rate, searches, beam, seconds, nice);
         bench.finish(ArrivalBenchmark.run(prepared, work.resolve("arrivals"), settings, bench.writer()), "arrivals");
         return 0;
     }

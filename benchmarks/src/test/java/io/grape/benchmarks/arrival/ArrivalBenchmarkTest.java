@@ -21,18 +21,19 @@ final class ArrivalBenchmarkTest {
 
     @Test
     void searchesAreCountedWhilePointsArrive() throws IOException {
-        Report report = run(new ArrivalBenchmark.Settings(2_000, 200, 32, 0.5));
+        Report report = run(new ArrivalBenchmark.Settings(2_000, 200, 32, 0.5, 0));
 
         StringWriter table = new StringWriter();
         report.print(new PrintWriter(table, true));
         assertThat(table.toString())
                 .containsPattern("\\| idle \\| 0 \\| 100 \\|")
-                .containsPattern("\\| points arrive \\| [1-9][\\d,]* \\| 100 \\|");
+                .containsPattern("\\| points arrive \\| [1-9][\\d,]* \\| 100 \\|.* (0\\.9\\d\\d|1\\.000) \\|\\R")
+                .contains("| idle, all of them linked | 0 | 100 |");
     }
 
     @Test
     void whatWouldLeaveNothingToSearchIsRefused() {
-        assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5)))
+        assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5, 0)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("lower --seconds or --rate");
     }

@@ -1,5 +1,7 @@
 package io.grape.vectors.collection;
 
+import io.grape.vectors.priority.ThreadPriority;
+
 /**
  * Lets a thread that links step aside for others that want the same core.
  *

@@ -21,6 +21,9 @@ final class BeamSearch implements AutoCloseable {
     /** Places of the beam that are looked at for the next node to expand. */
     private static final int PLACES_AHEAD = 4;
 
+    /** Standard errors by which the estimate of a node that is not near exceeds a distance. */
+    private static final float ERRORS = 2.5f;
+
     private final NodeFiles nodes;
     private final Arena arena = Arena.ofShared();
     private final CodeScan scan;
@@ -232,6 +235,23 @@ final class BeamSearch implements AutoCloseable {
             first = Math.min(first, place);
         }
         return first;
+    }
+
+    /** See {@link GraphSearcher#keepNear}; the beam stays as it is. */
+    @HotPath
+    int keepNear(int[] some, int count, float threshold) {
+        int kept = 0;
+        for (int first = 0; first < count; first += DEGREE) {
+            int gathered = Math.min(DEGREE, count - first);
+            System.arraycopy(some, first, candidates, 0, gathered);
+            int left = scan.scan(candidates, gathered, threshold, estimates);
+            for (int i = 0; i < left; i++) {
+                some[kept] = candidates[i];
+                // What cannot be compared is kept.
+                kept += estimates[i] - ERRORS * scan.error(i) > threshold ? 0 : 1;
+            }
+        }
+        return kept;
     }
 
     /** What a node must be nearer than to enter the beam. */

@@ -183,6 +183,14 @@ final class CodeScan {
         return errorOfUnit * squaredLength;
     }
 
+    /** The standard error of estimate {@code i} of the last {@link #scan}. */
+    @HotPath
+    float error(int i) {
+        return errorOfUnit
+                / 2
+                * (float) Math.sqrt((double) squaredLength * AddressSpace.ALL.get(FLOAT, addresses[i] + normOffset));
+    }
+
     /** What was read ahead, so that reading it is not left out. */
     long touched() {
         return touched + signs.touched();

@@ -65,6 +65,17 @@ public final class GraphSearcher implements AutoCloseable {
         return search.run(graph.entries(), indexed, beam, BeamSearch.ALL);
     }
 
+    /**
+     * Moves those of some rows to the front that may be within a squared distance of the query, by their codes. After {@link #prepare}.
+     *
+     * @param rows linked, or with {@link EarlyCodes}
+     * @return how many
+     */
+    @HotPath
+    public int keepNear(int[] rows, int count, float threshold) {
+        return search.keepNear(rows, count, threshold);
+    }
+
     /** Whether the last search ended before all of its beam was expanded. */
     @HotPath
     public boolean endedEarly() {

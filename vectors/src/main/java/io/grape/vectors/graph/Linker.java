@@ -78,8 +78,7 @@ public final class Linker implements AutoCloseable {
     void recode(int node) {
         rows.copy(node, dimension, search.vector());
         graph.space().enter(search.vector());
-        NodeCode.write(
-                search.vector(), nodes.memoriesAcquire()[nodes.file(node)], nodes.codeOffset(node), nodes.layout());
+        nodes.writeCode(node, search.vector());
     }
 
     @HotPath
@@ -112,8 +111,7 @@ public final class Linker implements AutoCloseable {
     private void writeCode(int node) {
         rows.copy(node, dimension, search.vector());
         search.prepare(graph.space());
-        MemorySegment memory = nodes.memoriesAcquire()[nodes.file(node)];
-        NodeCode.write(search.vector(), memory, nodes.codeOffset(node), nodes.layout());
+        nodes.writeCode(node, search.vector());
     }
 
     /**

@@ -33,6 +33,11 @@ final class NodeFiles implements AutoCloseable {
 
     private static final int WRITE_AHEAD_NODES = 1024;
 
+    /** In-degrees come in pages, as nodes do: those of a whole file would be a megabyte for the smallest graph. */
+    private static final int PAGE_BITS = 13;
+
+    private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
+
     private final Path directory;
     private final NodeLayout layout;
     private final long seed;
@@ -104,6 +109,12 @@ final class NodeFiles implements AutoCloseable {
         return linksOffset + (long) (node & mask) * NodeLayout.LINK_BYTES;
     }
 
+    /** Writes the code of a node that is prepared; the vector is in the space of the codes. */
+    @HotPath
+    void writeCode(int node, float[] vector) {
+        NodeCode.write(vector, memories[file(node)], codeOffset(node), layout);
+    }
+
     /** The neighbour in a slot, or -1. */
     @HotPath
     static int neighbour(MemorySegment memory, long links, int slot) {
@@ -147,38 +158,43 @@ final class NodeFiles implements AutoCloseable {
     /** Edges that lead to a node. */
     @HotPath
     int inDegree(int node) {
-        return (int) COUNT.getOpaque(inDegrees[node >>> shift], node & mask);
+        return (int) COUNT.getOpaque(inDegrees[node >>> PAGE_BITS], node & IN_PAGE);
     }
 
     @HotPath
     void addInEdge(int node) {
-        COUNT.getAndAdd(inDegrees[node >>> shift], node & mask, 1);
+        COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, 1);
     }
 
     /** As {@link #addInEdge} while there is no other thread. */
     void countInEdge(int node) {
-        inDegrees[node >>> shift][node & mask]++;
+        inDegrees[node >>> PAGE_BITS][node & IN_PAGE]++;
     }
 
     /** Counts an edge off, unless it is the last one that leads to the node. */
     @HotPath
     boolean dropInEdge(int node) {
-        int[] counts = inDegrees[node >>> shift];
-        if ((int) COUNT.getAndAdd(counts, node & mask, -1) > 1) {
+        int[] counts = inDegrees[node >>> PAGE_BITS];
+        if ((int) COUNT.getAndAdd(counts, node & IN_PAGE, -1) > 1) {
             return true;
         }
-        COUNT.getAndAdd(counts, node & mask, 1);
+        COUNT.getAndAdd(counts, node & IN_PAGE, 1);
         return false;
     }
 
     /** Counts an edge off, even the last one. */
     @HotPath
     void removeInEdge(int node) {
-        COUNT.getAndAdd(inDegrees[node >>> shift], node & mask, -1);
+        COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, -1);
+    }
+
+    /** Nodes below it may be written. Under the graph's lock. */
+    int prepared() {
+        return prepared;
     }
 
     /**
-     * Makes sure that a node may be written. One linker at a time, nodes in order.
+     * Makes sure that a node may be written. Under the graph's lock, nodes in order.
      *
      * @param nextRowBytes what the files of the next rows take: the first file of a graph leaves it, because rows may have been admitted
      *     before there was a graph to count
@@ -203,8 +219,20 @@ final class NodeFiles implements AutoCloseable {
             }
             long links = linksOffset(node);
             files[index].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.LINK_BYTES);
-            prepared = end;
+            preparedUpTo(end);
         }
+    }
+
+    private void preparedUpTo(int end) {
+        int pages = Math.ceilDiv(end, 1 << PAGE_BITS);
+        if (pages > inDegrees.length) {
+            int[][] more = Arrays.copyOf(inDegrees, pages);
+            for (int page = inDegrees.length; page < pages; page++) {
+                more[page] = new int[1 << PAGE_BITS];
+            }
+            inDegrees = more;
+        }
+        prepared = end;
     }
 
     private void createFile() {
@@ -251,7 +279,7 @@ final class NodeFiles implements AutoCloseable {
             budget.adopt(file.bytes());
             add(file);
         }
-        prepared = count;
+        preparedUpTo(count);
         preparedCodes = codeOffset(count);
     }
 
@@ -273,15 +301,12 @@ final class NodeFiles implements AutoCloseable {
     }
 
     private void add(MappedFile file) {
-        int[][] moreCounts = Arrays.copyOf(inDegrees, inDegrees.length + 1);
-        moreCounts[inDegrees.length] = new int[layout.nodesPerFile()];
         MemorySegment[] moreMemories = Arrays.copyOf(memories, memories.length + 1);
         moreMemories[memories.length] = file.memory();
         long[] moreBases = Arrays.copyOf(bases, bases.length + 1);
         moreBases[bases.length] = file.address();
         MappedFile[] more = Arrays.copyOf(files, files.length + 1);
         more[files.length] = file;
-        inDegrees = moreCounts;
         memories = moreMemories;
         bases = moreBases;
         files = more;

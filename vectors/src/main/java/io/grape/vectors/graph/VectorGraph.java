@@ -166,18 +166,12 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Moves a vector of {@link #codedDimension} components, zeros behind its own, into the space of the codes, in place. Any thread.
-     *
-     * @return false, and nothing is done, while the first rows have not fixed that space
+     * Moves a vector of {@link #codedDimension} components, zeros behind its own, into the space of the codes, in place. Any thread, once
+     * a row is linked.
      */
     @HotPath
-    public boolean enter(float[] vector) {
-        QuerySpace known = space;
-        if (known == null) {
-            return false;
-        }
-        known.enter(vector);
-        return true;
+    public void enter(float[] vector) {
+        space().enter(vector);
     }
 
     /** How it is built. */

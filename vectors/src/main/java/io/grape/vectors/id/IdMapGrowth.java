@@ -1,5 +1,6 @@
 package io.grape.vectors.id;
 
+import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.DiskBudget;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,7 @@ final class IdMapGrowth {
     }
 
     private void run(Path path, long entries, DiskBudget budget) {
+        ThreadPriority.reset();
         try {
             IdMapFile file = IdMapFile.createReserved(path, entries, budget);
             try {

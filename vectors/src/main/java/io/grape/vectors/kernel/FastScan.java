@@ -3,6 +3,7 @@ package io.grape.vectors.kernel;
 import io.grape.vectors.model.HotPath;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
 
 /**
  * Scans 1-bit codes, 32 rows at a time: four components at once choose one of sixteen sums, which a byte shuffle looks up for
@@ -36,6 +37,9 @@ public interface FastScan {
 
     /** Largest sum in a table: four of them fit a byte. */
     int LARGEST_ENTRY = 63;
+
+    /** Eight entries of a table, the first in the lowest byte. */
+    ValueLayout.OfLong ENTRIES = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     /**
      * Adds up the entries that the codes choose.
@@ -86,14 +90,16 @@ public interface FastScan {
         float range = 0;
         float offset = 0;
         for (int first = 0; first < query.length; first += COMPONENTS) {
-            float negative = 0;
-            float positive = 0;
-            for (int i = first; i < Math.min(query.length, first + COMPONENTS); i++) {
-                negative += Math.min(0, query[i]);
-                positive += Math.max(0, query[i]);
+            float sum = 0;
+            float spread = 0;
+            for (int i = 0; i < COMPONENTS; i++) {
+                float component = steps(query, first + i, 1);
+                sum += component;
+                spread += Math.abs(component);
             }
-            offset += negative;
-            range = Math.max(range, positive - negative);
+            // The sum of those below zero.
+            offset += (sum - spread) / 2;
+            range = Math.max(range, spread);
         }
         float perStep = range > 0 ? LARGEST_ENTRY / range : 0;
         int groups = groups(query.length);
@@ -107,14 +113,25 @@ public interface FastScan {
     @HotPath
     private static void writeGroup(float[] query, int group, float perStep, MemorySegment table) {
         int first = group * COMPONENTS;
-        for (int entry = 0; entry < GROUP_BYTES; entry++) {
-            float sum = 0;
-            for (int i = 0; i < COMPONENTS && first + i < query.length; i++) {
-                float component = query[first + i];
-                // Above the least sum of the group, so that no entry is negative.
-                sum += ((entry >>> i & 1) == 0 ? 0 : component) - Math.min(0, component);
-            }
-            table.set(ValueLayout.JAVA_BYTE, (long) group * GROUP_BYTES + entry, (byte) Math.round(sum * perStep));
-        }
+        float a = steps(query, first, perStep);
+        float b = steps(query, first + 1, perStep);
+        float c = steps(query, first + 2, perStep);
+        float d = steps(query, first + 3, perStep);
+        // Above the least sum of the group, so that no entry is negative; and a half, which rounds.
+        float none = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
+        long at = (long) group * GROUP_BYTES;
+        table.set(ENTRIES, at, entries(none, a, b) | entries(none + c, a, b) << Integer.SIZE);
+        table.set(ENTRIES, at + Long.BYTES, entries(none + d, a, b) | entries(none + c + d, a, b) << Integer.SIZE);
+    }
+
+    @HotPath
+    private static float steps(float[] query, int component, float perStep) {
+        return component < query.length ? query[component] * perStep : 0;
+    }
+
+    /** Four entries, a byte each: with neither of two components, with either, and with both. */
+    @HotPath
+    private static long entries(float none, float a, float b) {
+        return (long) none | (long) (none + a) << 8 | (long) (none + b) << 16 | (long) (none + a + b) << 24;
     }
 }

@@ -3,6 +3,7 @@ package io.grape.vectors.tail;
 import io.grape.vectors.graph.simd.CentreScores;
 import io.grape.vectors.model.HotPath;
 import java.util.Arrays;
+import java.util.SplittableRandom;
 
 /**
  * Points among the rows, each of which is near the rows of its cluster (Lloyd's k-means over a sample), in the space of the graph's codes.
@@ -14,51 +15,67 @@ final class Centres {
     /** Centres, and clusters of rows. */
     static final int COUNT = 1 << 8;
 
-    /** Rows to make them of, at most. */
-    static final int SAMPLE = 1 << 12;
+    /** Rows to make them of, at most: of a quarter as many, clusters are so unequal that a search looks at a third more rows. */
+    private static final int MOST_SAMPLED = 1 << 14;
 
-    /** Components of those rows, at most. */
-    private static final int SAMPLE_COMPONENTS = 1 << 20;
+    /** One row of so many is in the sample, so that they take about a hundredth of the time that linking does. */
+    private static final int SAMPLE_DIVISOR = 8;
 
-    private static final int TURNS = 3;
+    private static final int TURNS = 4;
 
-    private final int dimension;
-    /** What is only needed to make them goes when they are made. */
-    private float[] sample;
-
+    private final Rows rows;
+    private final int rowCount;
+    private final int sampled;
     private final float[] components;
     /** Half the squared length of each. */
     private final float[] halves = new float[COUNT];
 
+    /** Only needed to make them, and gone when they are made. */
     private float[] sums;
+
     private final int[] counts = new int[COUNT];
     private final float[] vector;
     private final float[] scores = new float[COUNT];
+    /** Draws the same sample in each turn. */
+    private SplittableRandom sample;
+
     private int turn;
     private int next;
 
+    /** Where the sample is read. */
+    @FunctionalInterface
+    interface Rows {
+        /** Copies a row, in the space of the codes. */
+        void read(int row, float[] into);
+    }
+
     /**
-     * @param sample    rows one behind the other, in no order: the first ones are the first centres
+     * Begins with some of the rows for centres.
+     *
+     * @param rowCount  rows to draw from
      * @param dimension components of each
      */
-    Centres(float[] sample, int dimension) {
-        this.dimension = dimension;
-        this.sample = sample;
+    Centres(Rows rows, int rowCount, int dimension) {
+        this.rows = rows;
+        this.rowCount = rowCount;
+        this.sampled = Math.clamp(rowCount / SAMPLE_DIVISOR, 4 * COUNT, MOST_SAMPLED);
         this.components = new float[dimension * COUNT];
         this.sums = new float[components.length];
         this.vector = new float[dimension];
+        this.sample = new SplittableRandom(rowCount);
+        SplittableRandom first = new SplittableRandom(~rowCount);
         for (int centre = 0; centre < COUNT; centre++) {
-            int row = centre % (sample.length / dimension);
+            rows.read(first.nextInt(rowCount), vector);
             for (int i = 0; i < dimension; i++) {
-                components[i * COUNT + centre] = sample[row * dimension + i];
+                components[i * COUNT + centre] = vector[i];
             }
         }
         measure();
     }
 
-    /** Returns how many rows of a dimension to make them of, if there are so many. */
-    static int sampleRows(int dimension) {
-        return Math.clamp(SAMPLE_COMPONENTS / dimension, 2 * COUNT, SAMPLE);
+    /** Rows that there were when they were begun. */
+    int rowCount() {
+        return rowCount;
     }
 
     private void measure() {
@@ -73,23 +90,22 @@ final class Centres {
      *
      * @return whether the centres are where they should be
      */
-    boolean improve(int rows) {
-        for (int left = rows; left > 0 && turn < TURNS; left--) {
-            System.arraycopy(sample, next * dimension, vector, 0, dimension);
+    boolean improve(int count) {
+        for (int left = count; left > 0 && turn < TURNS; left--) {
+            rows.read(sample.nextInt(rowCount), vector);
             int centre = nearest(vector, scores);
             counts[centre]++;
-            for (int i = 0; i < dimension; i++) {
+            for (int i = 0; i < vector.length; i++) {
                 sums[i * COUNT + centre] += vector[i];
             }
-            if (++next == sample.length / dimension) {
+            if (++next == sampled) {
                 move();
             }
         }
         if (turn < TURNS) {
             return false;
         }
-        sample = new float[0];
-        sums = sample;
+        sums = new float[0];
         return true;
     }
 
@@ -102,6 +118,7 @@ final class Centres {
         Arrays.fill(sums, 0);
         Arrays.fill(counts, 0);
         measure();
+        sample = new SplittableRandom(rowCount);
         next = 0;
         turn++;
     }
@@ -114,6 +131,12 @@ final class Centres {
     @HotPath
     void score(float[] query, float[] into) {
         CentreScores.score(query, components, halves, into);
+    }
+
+    /** A component of a centre. */
+    @HotPath
+    float component(int centre, int i) {
+        return components[i * COUNT + centre];
     }
 
     /** Returns the nearest centre; writes over the scores. */

@@ -2,6 +2,7 @@ package io.grape.vectors.tail;
 
 import static java.util.Objects.requireNonNull;
 
+import io.grape.vectors.graph.EarlyCodes;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.kernel.FastScan;
@@ -11,12 +12,13 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One bit a component of rows that wait to be linked, in blocks of 32 for {@link FastScan}: RaBitQ (Gao and Long, SIGMOD 2024) in the
- * space of the graph's codes. Rows that are near each other lie together, so that a search need not look at all.
+ * space of the graph's codes. Rows that are near each other lie together, so that a search need not look at all, and the bits are the
+ * signs s of what a row differs from the centre c of its cluster, r. Its squared distance from a query q is about {@code |q - c|^2 +
+ * offset - factor <q, s>}, so one table of a query serves all clusters.
  *
  * <p>A window of rows: it begins where the graph ended when the tail grew long, follows the rows that arrive, and loses chunks
  * of which all rows are linked. Threads: {@link #work} the builder's; any reads {@link #window}. Chunks are freed by the collector
@@ -35,22 +37,23 @@ public final class TailCodes {
     /** So many times as many rows ask for new centres. */
     private static final int GROWN = 4;
 
-    /** Of the sample, while centres are made: about a millisecond. */
-    private static final int ROWS_A_STEP = 1 << 8;
+    /** Of a step towards new centres, or codes around them: about as long as it takes to link a row. */
+    private static final int ROWS_A_STEP = 1 << 6;
 
-    private static final Window NONE = new Window(new Chunk[Centres.COUNT][0], null, 0, 0);
+    private static final Window NONE = new Window(new Chunk[Centres.COUNT][0], null, true, 0, 0);
 
     private final VectorGraph graph;
     private final RowVectors rows;
+    private final EarlyCodes levels;
     private final int dimension;
     private final int blockBytes;
     private final float[] vector;
     private final float[] scores = new float[Centres.COUNT];
     private @Nullable Centres centres;
-    /** Rows that there were when they were made. */
-    private long centred;
-
     private @Nullable Centres unfinished;
+    /** Takes the place of the window when it has caught up with it: the same rows around better centres. */
+    private @Nullable Window successor;
+
     private volatile Window window = NONE;
 
     /** What is only written, and a copy that is being made, needs no codes. */
@@ -59,6 +62,7 @@ public final class TailCodes {
     public TailCodes(VectorGraph graph, RowVectors rows) {
         this.graph = graph;
         this.rows = rows;
+        this.levels = new EarlyCodes(graph, rows);
         this.dimension = graph.config().dimension();
         this.vector = new float[graph.codedDimension()];
         this.blockBytes = groups() * FastScan.GROUP_BYTES;
@@ -69,12 +73,10 @@ public final class TailCodes {
         static final int ROWS = 1 << 8;
 
         final MemorySegment blocks;
-        /** {@code |o|^2 / <o, s>}: the inner product with a query q is about this times {@code <q, s>}. */
+        /** {@code 2 |r|^2 / <r, s>}. */
         final float[] factors = new float[ROWS];
-        /** Standard error of a squared distance from a query of length 1. */
-        final float[] errors = new float[ROWS];
-        /** Squared lengths. */
-        final float[] norms = new float[ROWS];
+        /** {@code |r|^2 + factor <c, s>}. */
+        final float[] offsets = new float[ROWS];
         /** Which rows they are, in the order in which they arrived. */
         final int[] rows = new int[ROWS];
 
@@ -89,6 +91,16 @@ public final class TailCodes {
         int countAcquire() {
             return count;
         }
+
+        /** The first of so many places whose row is not below a number. */
+        @HotPath
+        int firstFrom(int row, int places) {
+            if (rows[0] >= row) {
+                return 0;
+            }
+            int place = Arrays.binarySearch(rows, 0, places, row);
+            return place ^ (place >> (Integer.SIZE - 1));
+        }
     }
 
     /** Rows that have codes: from {@link #from} to {@link #end}, which grows; chunks may have others besides. */
@@ -97,10 +109,14 @@ public final class TailCodes {
         final Chunk[][] clusters;
 
         final @Nullable Centres centres;
+        /** Whether the rows have their {@link EarlyCodes} too, which they do unless the graph had no room. */
+        final boolean hasLevels;
+
         final int from;
         private volatile int end;
 
-        Window(Chunk[][] clusters, @Nullable Centres centres, int from, int end) {
+        Window(Chunk[][] clusters, @Nullable Centres centres, boolean hasLevels, int from, int end) {
+            this.hasLevels = hasLevels;
             this.clusters = clusters;
             this.centres = centres;
             this.from = from;
@@ -125,11 +141,6 @@ public final class TailCodes {
         isSearched = true;
     }
 
-    /** Components of a row. */
-    int dimension() {
-        return dimension;
-    }
-
     /** 16-byte groups of a code. */
     int groups() {
         return FastScan.groups(vector.length);
@@ -140,72 +151,76 @@ public final class TailCodes {
      *
      * @param linked rows below it are found through the graph
      * @param limit most rows to code
-     * @return rows coded
      */
-    public int work(int linked, int limit) {
-        if (!isSearched || !Kernels.usesVectors()) {
-            return 0;
+    public void work(int linked, int limit) {
+        // The first rows that are linked fix the space of the codes.
+        if (!isSearched || !Kernels.usesVectors() || linked == 0) {
+            return;
         }
         int end = (int) Math.min(rows.rowCount(), (long) linked + MOST_ROWS);
-        Window now = window;
         if (end - linked < LEAST_ROWS) {
-            if (now != NONE && end - linked < LEAST_ROWS / 2) {
+            if (window != NONE && end - linked < LEAST_ROWS / 2) {
                 window = NONE;
+                successor = null;
             }
-            return 0;
+            return;
         }
-        if (now.end <= linked) {
-            if (end >= GROWN * centred && !makeCentres(end)) {
-                return 0;
-            }
-            now = new Window(NONE.clusters, centres, linked, linked);
+        if (centres == null || end / GROWN >= centres.rowCount()) {
+            // Without any, searches compare all rows meanwhile.
+            improveCentres(end, centres == null ? limit : ROWS_A_STEP);
         }
-        if (linked - now.from >= ROWS_TO_DROP) {
-            now = withoutLinked(now, linked);
+        if (centres == null) {
+            return;
         }
-        int from = now.end;
-        int to = Math.min(end, from + limit);
-        for (int row = from; row < to; row++) {
-            now = withRow(now, row);
+        int coded = window.end;
+        Window now = extended(window, linked, end, limit);
+        if (now.centres == centres) {
+            successor = null;
+        } else {
+            Window next =
+                    extended(successor == null ? NONE : successor, linked, now.end, now.end - coded + ROWS_A_STEP);
+            successor = next;
+            now = next.end == now.end ? next : now;
         }
-        now.end = Math.max(from, to);
         if (window != now) {
             window = now;
         }
-        return Math.max(0, to - from);
     }
 
-    /** Takes a step towards centres that suit so many rows; returns whether they are made, which takes a space to code in. */
-    private boolean makeCentres(int end) {
+    private void improveCentres(int end, int count) {
         if (unfinished == null) {
-            unfinished = sample(end);
-            return false;
+            unfinished = new Centres(this::enter, end, vector.length);
         }
-        if (!unfinished.improve(ROWS_A_STEP)) {
-            return false;
+        if (unfinished.improve(count)) {
+            centres = unfinished;
+            unfinished = null;
+            successor = null;
         }
-        centres = unfinished;
-        centred = end;
-        unfinished = null;
-        return true;
     }
 
-    private @Nullable Centres sample(int end) {
-        int count = Math.min(end, Centres.sampleRows(vector.length));
-        float[] sample = new float[count * vector.length];
-        SplittableRandom random = new SplittableRandom(end);
-        for (int i = 0; i < count; i++) {
-            if (!enter(random.nextInt(end))) {
-                return null;
+    /** Returns a window with up to {@code limit} more rows: the same one, as a rule, and a new one if all that it had is linked. */
+    private Window extended(Window before, int linked, int end, int limit) {
+        Window now = before.end <= linked ? new Window(NONE.clusters, centres, true, linked, linked) : before;
+        if (linked - now.from >= ROWS_TO_DROP) {
+            now = withoutLinked(now, linked);
+        }
+        int to = now.end + Math.min(end - now.end, limit);
+        if (now.hasLevels && !levels.reserve(to)) {
+            now = new Window(now.clusters, now.centres, false, now.from, now.end);
+        }
+        long sequence = rows.sequence();
+        for (int row = now.end; row < to; row++) {
+            if (rows.isLiveAt(row, sequence)) {
+                now = withRow(now, row);
             }
-            System.arraycopy(vector, 0, sample, i * vector.length, vector.length);
         }
-        return new Centres(sample, vector.length);
+        now.end = to;
+        return now;
     }
 
-    private boolean enter(int row) {
-        rows.copy(row, dimension, vector);
-        return graph.enter(vector);
+    private void enter(int row, float[] into) {
+        rows.copy(row, dimension, into);
+        graph.enter(into);
     }
 
     private static Window withoutLinked(Window now, int linked) {
@@ -218,24 +233,28 @@ public final class TailCodes {
             }
             left[i] = gone == 0 ? chunks : Arrays.copyOfRange(chunks, gone, chunks.length);
         }
-        return new Window(left, now.centres, linked, now.end);
+        return new Window(left, now.centres, now.hasLevels, linked, now.end);
     }
 
     /** Codes a row, into a window that has a place for it: the same one, as a rule. */
     private Window withRow(Window now, int row) {
-        enter(row);
-        int cluster = requireNonNull(now.centres).nearest(vector, scores);
+        enter(row, vector);
+        if (now.hasLevels) {
+            levels.write(row, vector);
+        }
+        Centres around = requireNonNull(now.centres);
+        int cluster = around.nearest(vector, scores);
         Chunk[] chunks = now.clusters[cluster];
         if (chunks.length == 0 || chunks[chunks.length - 1].count == Chunk.ROWS) {
             chunks = Arrays.copyOf(chunks, chunks.length + 1);
             chunks[chunks.length - 1] = new Chunk(blockBytes);
             Chunk[][] clusters = now.clusters.clone();
             clusters[cluster] = chunks;
-            now = new Window(clusters, now.centres, now.from, now.end);
+            now = new Window(clusters, now.centres, now.hasLevels, now.from, now.end);
         }
         Chunk chunk = chunks[chunks.length - 1];
         int place = chunk.count;
-        code(chunk, place);
+        code(chunk, place, around, cluster);
         chunk.rows[place] = row;
         chunk.count = place + 1;
         return now;
@@ -243,7 +262,8 @@ public final class TailCodes {
 
     /** Puts the signs of {@link #vector} into its block, where searches may be reading others', and its lengths into the chunk. */
     @HotPath
-    private void code(Chunk chunk, int place) {
+    private void code(Chunk chunk, int place, Centres around, int cluster) {
+        float ofCentre = 0;
         float squared = 0;
         float product = 0;
         int row = place % FastScan.ROWS;
@@ -252,20 +272,20 @@ public final class TailCodes {
         for (int i = 0; i < vector.length; i += FastScan.COMPONENTS) {
             int bits = 0;
             for (int j = 0; j < FastScan.COMPONENTS; j++) {
-                float component = vector[i + j];
+                float centre = around.component(cluster, i + j);
+                float component = vector[i + j] - centre;
+                int bit = ~Float.floatToRawIntBits(component) >>> (Integer.SIZE - 1);
+                ofCentre += (2 * bit - 1) * centre;
                 squared += component * component;
                 product += Math.abs(component);
-                bits |= component > 0 ? 1 << j : 0;
+                bits |= bit << j;
             }
             int others = chunk.blocks.get(ValueLayout.JAVA_BYTE, at);
             chunk.blocks.set(ValueLayout.JAVA_BYTE, at, (byte) (others | bits << shift));
             at += FastScan.GROUP_BYTES;
         }
-        // As of the codes of nodes: the sum of absolute values is at most sqrt(D) times the length.
-        double inverse = product > 0 ? (double) vector.length * squared / ((double) product * product) : 1;
-        chunk.norms[place] = squared;
-        chunk.factors[place] = product > 0 ? squared / product : 0;
-        chunk.errors[place] =
-                2 * (float) Math.sqrt(squared * Math.max(0, inverse - 1) / Math.max(1, vector.length - 1));
+        float factor = product > 0 ? 2 * squared / product : 0;
+        chunk.factors[place] = factor;
+        chunk.offsets[place] = squared + factor * ofCentre;
     }
 }

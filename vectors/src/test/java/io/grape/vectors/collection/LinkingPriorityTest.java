@@ -1,12 +1,16 @@
 package io.grape.vectors.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -82,6 +86,28 @@ class LinkingPriorityTest {
         assertThat(changed).isEqualTo(1);
         assertThat(then[0]).isEqualTo(LOWEST);
         assertThat(nice()).isEqualTo(before);
+    }
+
+    @Test
+    void aThreadGivesUpWhatItInheritedFromOneThatGoesFirst() {
+        Executor newThread = work -> new Thread(work).start();
+        int[] values = CompletableFuture.supplyAsync(
+                        () -> {
+                            ThreadPriority.add(-3);
+                            return CompletableFuture.supplyAsync(
+                                            () -> {
+                                                int inherited = nice();
+                                                ThreadPriority.reset();
+                                                return new int[] {inherited, nice()};
+                                            },
+                                            newThread)
+                                    .join();
+                        },
+                        newThread)
+                .join();
+
+        assumeTrue(values[0] < nice(), "nobody may go first here");
+        assertThat(values[1]).isEqualTo(nice());
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -6,11 +6,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CentresTest {
+    private static final int ROWS = 1 << 12;
     private static final int DIMENSION = 16;
 
     /** Rows around as many points as there are centres, one after the other. */
     private static float[] sample(float[] points, float radius, Random random) {
-        float[] rows = new float[Centres.SAMPLE * DIMENSION];
+        float[] rows = new float[ROWS * DIMENSION];
         for (int i = 0; i < rows.length; i++) {
             rows[i] = points[i % points.length] + radius * (float) random.nextGaussian();
         }
@@ -18,7 +19,8 @@ class CentresTest {
     }
 
     private static Centres made(float[] sample) {
-        Centres centres = new Centres(sample, DIMENSION);
+        Centres centres = new Centres(
+                (row, into) -> System.arraycopy(sample, row * DIMENSION, into, 0, DIMENSION), ROWS, DIMENSION);
         int steps = 1;
         while (!centres.improve(1_000)) {
             steps++;
@@ -52,7 +54,7 @@ class CentresTest {
 
     @Test
     void equalRowsAreNoTrouble() {
-        Centres centres = made(new float[Centres.SAMPLE * DIMENSION]);
+        Centres centres = made(new float[ROWS * DIMENSION]);
 
         float[] scores = new float[Centres.COUNT];
         assertThat(centres.nearest(new float[DIMENSION], scores)).isZero();

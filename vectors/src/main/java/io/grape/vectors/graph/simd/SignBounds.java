@@ -20,53 +20,39 @@ public final class SignBounds {
     private SignBounds() {}
 
     /**
-     * Picks the rows whose estimate {@code base + norm - factor * (scale * sum + shift)} is not above a limit, and less {@code allowance *
-     * error} not above a threshold; what cannot be compared is picked.
+     * Picks the rows whose bound {@code offset - factor * (scale * sum + shift)} is not above a threshold; what cannot be compared is picked.
      *
-     * @param sums   16 bits without sign, of the rows from {@code first} on
-     * @param first  where the rows begin in norms, factors and errors
-     * @param count  of them, a multiple of 16
-     * @param estimates takes those of all, the first one's first
-     * @param picked takes the places of those picked, from {@code first} on
+     * @param sums   16 bits without sign
+     * @param count  of the rows, a multiple of 32
+     * @param picked takes the places of those picked, rising
      * @return how many
      */
     @HotPath
-    @SuppressWarnings("PMD.ExcessiveParameterList") // registers of an inner loop
     public static int pick(
             short[] sums,
-            float[] norms,
+            float[] offsets,
             float[] factors,
-            float[] errors,
-            int first,
             int count,
-            float base,
             float scale,
             float shift,
-            float allowance,
             float threshold,
-            float limit,
-            float[] estimates,
             int[] picked) {
         int found = 0;
-        for (int i = 0; i < count; i += LANES) {
-            FloatVector product = ((IntVector)
-                            ShortVector.fromArray(SUMS, sums, i).convertShape(VectorOperators.ZERO_EXTEND_S2I, INTS, 0))
-                    .convert(VectorOperators.I2F, 0)
-                    .reinterpretAsFloats()
-                    .mul(scale)
-                    .add(shift);
-            FloatVector estimate = FloatVector.fromArray(FLOATS, norms, first + i)
-                    .add(base)
-                    .sub(FloatVector.fromArray(FLOATS, factors, first + i).mul(product));
-            FloatVector bound = estimate.sub(
-                    FloatVector.fromArray(FLOATS, errors, first + i).mul(allowance));
-            estimate.intoArray(estimates, i);
-            long near = bound.compare(VectorOperators.GT, threshold)
-                    .or(estimate.compare(VectorOperators.GT, limit))
-                    .not()
-                    .toLong();
-            for (; near != 0; near &= near - 1) {
-                picked[found++] = first + i + Long.numberOfTrailingZeros(near);
+        for (int first = 0; first < count; first += Integer.SIZE) {
+            int far = 0;
+            for (int i = 0; i < Integer.SIZE; i += LANES) {
+                FloatVector product = ((IntVector) ShortVector.fromArray(SUMS, sums, first + i)
+                                .convertShape(VectorOperators.ZERO_EXTEND_S2I, INTS, 0))
+                        .convert(VectorOperators.I2F, 0)
+                        .reinterpretAsFloats()
+                        .mul(scale)
+                        .add(shift);
+                FloatVector bound = FloatVector.fromArray(FLOATS, offsets, first + i)
+                        .sub(FloatVector.fromArray(FLOATS, factors, first + i).mul(product));
+                far |= (int) bound.compare(VectorOperators.GT, threshold).toLong() << i;
+            }
+            for (int near = ~far; near != 0; near &= near - 1) {
+                picked[found++] = first + Integer.numberOfTrailingZeros(near);
             }
         }
         return found;

@@ -13,32 +13,24 @@ class SignBoundsTest {
     void picksWhatTheFormulaPicksRowByRowAndWhatCannotBeCompared() {
         Random random = new Random(5);
         for (int turn = 0; turn < 200; turn++) {
-            float[] norms = numbers(random, 3 * ROWS);
-            float[] factors = numbers(random, 3 * ROWS);
-            float[] errors = numbers(random, 3 * ROWS);
+            float[] offsets = numbers(random, ROWS);
+            float[] factors = numbers(random, ROWS);
             short[] sums = new short[ROWS];
             for (int i = 0; i < ROWS; i++) {
                 sums[i] = (short) random.nextInt();
             }
-            norms[random.nextInt(norms.length)] = Float.NaN;
-            int first = random.nextInt(norms.length / 32 - ROWS / 32) * 32;
+            offsets[random.nextInt(ROWS)] = Float.NaN;
             int count = 32 * (1 + random.nextInt(ROWS / 32));
             float threshold = turn % 10 == 0 ? Float.POSITIVE_INFINITY : (float) random.nextGaussian();
-            float limit = turn % 3 == 0 ? Float.POSITIVE_INFINITY : (float) random.nextGaussian();
             int[] expected = new int[ROWS];
             int near = 0;
             for (int i = 0; i < count; i++) {
-                int row = first + i;
                 float product = 0.001f * (sums[i] & 0xFFFF) - 30;
-                float estimate = norms[row] + 1.5f - factors[row] * product;
-                expected[near] = row;
-                near += estimate - errors[row] * 0.7f > threshold || estimate > limit ? 0 : 1;
+                expected[near] = i;
+                near += offsets[i] - factors[i] * product > threshold ? 0 : 1;
             }
             int[] picked = new int[ROWS];
-            float[] estimates = new float[ROWS];
-            assertThat(SignBounds.pick(
-                            sums, norms, factors, errors, first, count, 1.5f, 0.001f, -30, 0.7f, threshold, limit,
-                            estimates, picked))
+            assertThat(SignBounds.pick(sums, offsets, factors, count, 0.001f, -30, threshold, picked))
                     .isEqualTo(near);
             assertThat(Arrays.copyOf(picked, near)).isEqualTo(Arrays.copyOf(expected, near));
         }

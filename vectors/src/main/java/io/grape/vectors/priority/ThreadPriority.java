@@ -1,4 +1,4 @@
-package io.grape.vectors.collection;
+package io.grape.vectors.priority;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -23,6 +23,8 @@ public final class ThreadPriority {
     /** {@code PRIO_PROCESS} of {@code setpriority(2)}, which on Linux is a thread. */
     private static final int ONE_THREAD = 0;
 
+    private static final int CALLER = 0;
+
     private ThreadPriority() {}
 
     /**
@@ -45,6 +47,22 @@ public final class ThreadPriority {
             LOGGER.info(
                     "thread={} keeps its priority: {}", Thread.currentThread().getName(), e.toString());
             return false;
+        }
+    }
+
+    /** Gives the calling thread the value of its process: a new thread has that of the one that started it, which may be one that goes first. */
+    public static void reset() {
+        if (!isOfThreads()) {
+            return;
+        }
+        try {
+            MethodHandle getPriority = function("getpriority", 2);
+            int ofProcess = (int) getPriority.invokeExact(
+                    ONE_THREAD, (int) ProcessHandle.current().pid());
+            add(ofProcess - (int) getPriority.invokeExact(ONE_THREAD, CALLER));
+        } catch (Throwable e) {
+            LOGGER.info(
+                    "thread={} keeps its priority: {}", Thread.currentThread().getName(), e.toString());
         }
     }
 
