@@ -18,6 +18,7 @@ import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.DurableFile;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -76,11 +77,8 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
         this.index = index;
-        this.background = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-            Thread thread = new Thread(work, "grape-background");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.background = new ThreadPoolExecutor(
+                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary("grape-background"));
         // The thread ends with its work.
         background.allowCoreThreadTimeOut(true);
         this.warmUp = new FutureTask<>(this::warmUpStores, null);

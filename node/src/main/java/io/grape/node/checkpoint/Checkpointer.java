@@ -1,6 +1,7 @@
 package io.grape.node.checkpoint;
 
 import io.grape.codecs.FaultException;
+import io.grape.vectors.priority.ThreadPriority;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -55,8 +56,7 @@ final class Checkpointer implements AutoCloseable {
         this.newest = recovered;
         this.onFailure = onFailure;
         this.clock = clock;
-        this.thread = Executors.newSingleThreadExecutor(
-                Thread.ofPlatform().daemon().name(threadName).factory());
+        this.thread = Executors.newSingleThreadExecutor(ThreadPriority.ordinary(threadName));
     }
 
     ApplyHold hold() {

@@ -1,5 +1,6 @@
 package io.grape.node.checkpoint;
 
+import io.grape.vectors.priority.ThreadPriority;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -26,12 +27,7 @@ final class SnapshotWorker implements AutoCloseable {
     SnapshotWorker(String threadName, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.thread = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_S,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name(threadName).factory());
+                1, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary(threadName));
         thread.allowCoreThreadTimeOut(true);
     }
 

@@ -48,12 +48,13 @@ final class IdMapGrowth {
     static IdMapGrowth begin(Path path, long entries, DiskBudget budget, LiveRows rows) {
         IdMapFile.reserve(path, entries, budget);
         IdMapGrowth growth = new IdMapGrowth(rows);
-        Thread.ofPlatform().daemon().name("grape-id-map-maker").start(() -> growth.run(path, entries, budget));
+        ThreadPriority.ordinary("grape-id-map-maker")
+                .newThread(() -> growth.run(path, entries, budget))
+                .start();
         return growth;
     }
 
     private void run(Path path, long entries, DiskBudget budget) {
-        ThreadPriority.reset();
         try {
             IdMapFile file = IdMapFile.createReserved(path, entries, budget);
             try {

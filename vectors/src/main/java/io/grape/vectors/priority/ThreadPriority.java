@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +51,18 @@ public final class ThreadPriority {
         }
     }
 
-    /** Gives the calling thread the value of its process: a new thread has that of the one that started it, which may be one that goes first. */
+    /**
+     * Makes daemon threads for work that nobody waits for. Any other new thread has the value of the one that starts it, which for an executor is
+     * whichever gives it work: often one that goes first.
+     */
+    public static ThreadFactory ordinary(String name) {
+        return work -> Thread.ofPlatform().daemon().name(name).unstarted(() -> {
+            reset();
+            work.run();
+        });
+    }
+
+    /** Gives the calling thread the value of its process. */
     public static void reset() {
         if (!isOfThreads()) {
             return;

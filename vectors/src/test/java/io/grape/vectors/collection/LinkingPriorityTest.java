@@ -10,7 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -89,25 +90,20 @@ class LinkingPriorityTest {
     }
 
     @Test
-    void aThreadGivesUpWhatItInheritedFromOneThatGoesFirst() {
-        Executor newThread = work -> new Thread(work).start();
-        int[] values = CompletableFuture.supplyAsync(
-                        () -> {
-                            ThreadPriority.add(-3);
-                            return CompletableFuture.supplyAsync(
-                                            () -> {
-                                                int inherited = nice();
-                                                ThreadPriority.reset();
-                                                return new int[] {inherited, nice()};
-                                            },
-                                            newThread)
-                                    .join();
-                        },
-                        newThread)
-                .join();
+    void anOrdinaryThreadDoesNotInheritThePriorityOfOneThatGoesFirst() {
+        int[] values = on(Thread::new, () -> {
+            ThreadPriority.add(-3);
+            return new int[] {on(Thread::new, () -> nice()), on(ThreadPriority.ordinary("ordinary"), () -> nice())};
+        });
 
         assumeTrue(values[0] < nice(), "nobody may go first here");
         assertThat(values[1]).isEqualTo(nice());
+    }
+
+    private static <T> T on(ThreadFactory threads, Supplier<T> work) {
+        return CompletableFuture.supplyAsync(
+                        work, task -> threads.newThread(task).start())
+                .join();
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
