@@ -7,6 +7,7 @@ import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.cluster.Scrape;
+import io.grape.benchmarks.process.Jcmd;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -33,6 +34,9 @@ import java.util.concurrent.locks.LockSupport;
  * Three nodes with the heap of {@code ./grape} take writes and searches at a steady rate; after a warm-up it is counted what they allocate,
  * how often they collect and for how long, and how their memory grows. Then they are left alone.
  *
+ * <p>The warm-up ends with a collection: otherwise it would be chance how full it leaves the heap, and so whether the stretch has one. How
+ * long the heap lasts at the rate that was measured is a column of its own.
+ *
  * <p>Metrics are asked for at the ends of the stretch and ten times in it; what answering costs is part of what is measured.
  */
 public final class LonghaulBenchmark {
@@ -44,6 +48,7 @@ public final class LonghaulBenchmark {
     private static final List<Column> COLUMNS = List.of(
             Column.lower("allocated KiB/s", 1),
             Column.lower("collections", 0),
+            Column.higher("minutes between two at that rate", 1),
             Column.lower("longest pause ms", 1),
             Column.lower("pauses in all ms", 1),
             new Column("heap used MiB", 1),
@@ -76,7 +81,7 @@ public final class LonghaulBenchmark {
             boolean profile) {}
 
     /** What is known of one node at one moment. */
-    private record Sample(double heapUsed, double allocated, ProcStat process) {}
+    private record Sample(double heapUsed, double allocated, double edenBytes, ProcStat process) {}
 
     private LonghaulBenchmark(Settings settings, PrintWriter progress) {
         this.settings = settings;
@@ -125,8 +130,11 @@ public final class LonghaulBenchmark {
         say("warm-up, " + settings.warmUpMinutes() + " minutes");
         writes.run(settings.warmUpMinutes() * 60);
 
+        // The first page of metrics loads its classes, and belongs to the warm-up.
+        samples(cluster);
         List<Integer> collectionsBefore = new ArrayList<>();
         for (int node = 1; node <= cluster.size(); node++) {
+            Jcmd.run(cluster.processes().pid(node), "GC.run");
             collectionsBefore.add(gcLog(home, cluster, node).pauses().size());
         }
         List<List<Sample>> samples = new ArrayList<>();
@@ -182,7 +190,10 @@ public final class LonghaulBenchmark {
                 .fact(
                         "measured",
                         String.format(
-                                Locale.ROOT, "%.0f s after %.1f minutes of warm-up", seconds, settings.warmUpMinutes()))
+                                Locale.ROOT,
+                                "%.0f s after %.1f minutes of warm-up and a collection",
+                                seconds,
+                                settings.warmUpMinutes()))
                 .fact("not answered", failed + " writes, " + searched.failed() + " searches")
                 .fact("search p99, warm-up included", String.format(Locale.ROOT, "%.2f ms", searched.millis(99)))
                 .fact("idle", settings.idleSeconds() + " s, after a third of that")
@@ -193,10 +204,12 @@ public final class LonghaulBenchmark {
             Report report, int node, List<List<Sample>> samples, GcLog collections, double seconds, double idle) {
         Sample first = samples.getFirst().get(node);
         Sample last = samples.getLast().get(node);
+        double bytesPerS = (last.allocated() - first.allocated()) / seconds;
         report.row(
                 "node " + (node + 1),
-                (last.allocated() - first.allocated()) / 1024 / seconds,
+                bytesPerS / 1024,
                 collections.pauses().size(),
+                last.edenBytes() / bytesPerS / 60,
                 collections.longestMs(),
                 collections.pauses().stream().mapToDouble(GcLog.Pause::ms).sum(),
                 last.heapUsed() / MIB,
@@ -262,8 +275,11 @@ public final class LonghaulBenchmark {
             // last one.
             double allocated = scrape.sum("jvm_memory_pool_allocated_bytes_total", "pool=\"Eden")
                     + scrape.sum("jvm_memory_pool_used_bytes", "pool=\"Eden");
-            samples.add(
-                    new Sample(heap, allocated, ProcStat.of(cluster.processes().pid(node))));
+            samples.add(new Sample(
+                    heap,
+                    allocated,
+                    scrape.sum("jvm_memory_pool_committed_bytes", "pool=\"Eden"),
+                    ProcStat.of(cluster.processes().pid(node))));
         }
         return samples;
     }

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.soak;
 
+import io.grape.benchmarks.process.Jcmd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -9,7 +10,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,9 +42,9 @@ final class NodeProbe {
     }
 
     Sample sample(double seconds) throws IOException {
-        jcmd("GC.run");
+        Jcmd.run(pid, "GC.run");
         double heapKib = 0;
-        for (String line : jcmd("GC.heap_info").lines().toList()) {
+        for (String line : Jcmd.run(pid, "GC.heap_info").lines().toList()) {
             if (!line.contains("etaspace") && !line.contains("class space")) {
                 Matcher used = HEAP_USED.matcher(line);
                 heapKib += used.find() ? Long.parseLong(used.group(1)) : 0;
@@ -69,23 +69,6 @@ final class NodeProbe {
             throw new IllegalStateException("/proc says nothing of " + name);
         }
         return Double.parseDouble(line.group(1));
-    }
-
-    private String jcmd(String command) throws IOException {
-        Process jcmd = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), command)
-                .redirectErrorStream(true)
-                .start();
-        String printed = new String(jcmd.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        try {
-            if (!jcmd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) || jcmd.exitValue() != 0) {
-                throw new IOException("jcmd " + pid + " " + command + " failed: " + printed);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while jcmd runs", interrupted);
-        }
-        return printed;
     }
 
     private double sessions() throws IOException {

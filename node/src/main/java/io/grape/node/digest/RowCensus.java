@@ -11,6 +11,7 @@ import io.grape.vectors.RowLists;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  * a time, and begins again when something was written. So the numbers are right after a restart, a snapshot and a hand-off too, and
  * writing costs nothing for it. On its way it has the stores list their rows by shard, for hand-offs.
  *
- * <p>Each collection is counted as of the moment at which the walk began. Thread: the upkeep agent's; {@link #counts} is for any.
+ * <p>Each collection is counted as of the moment at which the walk began. Thread: the upkeep agent's.
  */
 public final class RowCensus implements AutoCloseable {
     /** From the end of a walk, or a look that found nothing new, to the next look. */
@@ -28,8 +29,10 @@ public final class RowCensus implements AutoCloseable {
     private final int shardBits;
     private final Supplier<Catalog> catalog;
     private final ArrayDeque<Counted> left = new ArrayDeque<>();
-    private volatile RowCounts counts = RowCounts.NONE;
+    private RowCounts counts = RowCounts.NONE;
+    /** Between two walks the counts before the last, whose arrays the next one takes. */
     private RowCounts counting = RowCounts.NONE;
+
     private boolean isWalking;
     private boolean hasWalked;
     private long state;
@@ -100,7 +103,12 @@ public final class RowCensus implements AutoCloseable {
             return false;
         }
         lookedNs = nowNs;
-        return stateOf(catalog.get()) != state;
+        if (stateOf(catalog.get()) == state) {
+            // Of a thousand groups most rest, and need no second arrays.
+            counting = RowCounts.NONE;
+            return false;
+        }
+        return true;
     }
 
     /**
@@ -128,7 +136,9 @@ public final class RowCensus implements AutoCloseable {
             }
         }
         if (left.isEmpty()) {
+            RowCounts before = counts;
             counts = counting;
+            counting = before;
             isWalking = false;
             hasWalked = true;
             lookedNs = nowNs;
@@ -139,7 +149,7 @@ public final class RowCensus implements AutoCloseable {
         Catalog now = catalog.get();
         isWalking = true;
         state = stateOf(now);
-        counting = new RowCounts(new long[1 << shardBits], new long[1 << shardBits]);
+        counting = new RowCounts(counts.walk() + 1, zeros(counting.live()), zeros(counting.deleted()));
         for (Collection collection : now.all()) {
             StoreReader reader = collection.store().newReader();
             left.add(new Counted(collection.store(), reader, new Counter(collection.id())));
@@ -147,7 +157,12 @@ public final class RowCensus implements AutoCloseable {
         }
     }
 
-    /** Returns what was counted last. Any thread. */
+    private long[] zeros(long[] used) {
+        Arrays.fill(used, 0);
+        return used.length > 0 ? used : new long[1 << shardBits];
+    }
+
+    /** Returns what was counted last; valid until the next {@link #doWork}. */
     public RowCounts counts() {
         return counts;
     }

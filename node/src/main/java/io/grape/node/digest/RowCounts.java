@@ -1,15 +1,16 @@
 package io.grape.node.digest;
 
 /**
- * How many rows of each shard a group's stores held at one moment. Not changed once published; any thread.
+ * How many rows of each shard a group's stores held at one moment. Thread: that of the census, which uses the arrays again.
  *
+ * @param walk    number of the walk that counted them, from 1
  * @param live    by shard: rows of points
  * @param deleted by shard: rows whose points were deleted or replaced, and which still take room
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record RowCounts(long[] live, long[] deleted) {
+public record RowCounts(long walk, long[] live, long[] deleted) {
     /** Nothing was counted yet. */
-    public static final RowCounts NONE = new RowCounts(new long[0], new long[0]);
+    public static final RowCounts NONE = new RowCounts(0, new long[0], new long[0]);
 
     /** Returns whether anything was counted. */
     public boolean isKnown() {

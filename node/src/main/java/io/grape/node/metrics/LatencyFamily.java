@@ -19,7 +19,7 @@ import org.HdrHistogram.HistogramIterationValue;
 /**
  * A Prometheus histogram in seconds over {@link LatencyRecorder}s; recorders with equal labels are added up.
  *
- * <p>Each bucket's bound is exact to two significant digits, as the recorders are. Thread: the scrape's.
+ * <p>Each bucket's bound is exact to two significant digits, as the recorders are. Threads: those of scrapes, one after the other.
  */
 final class LatencyFamily implements Collector {
     private static final double NS_PER_S = 1e9;
@@ -46,6 +46,7 @@ final class LatencyFamily implements Collector {
 
     private final MetricMetadata metadata;
     private final Supplier<List<Labelled>> recorders;
+    private final Histogram read = LatencyRecorder.newHistogram();
 
     /**
      * A recorder and what it stands for.
@@ -66,27 +67,26 @@ final class LatencyFamily implements Collector {
     }
 
     @Override
-    public MetricSnapshot collect() {
-        Map<Labels, Histogram> histograms = new LinkedHashMap<>();
+    public synchronized MetricSnapshot collect() {
+        Map<Labels, long[]> histograms = new LinkedHashMap<>();
         Map<Labels, Long> sums = new LinkedHashMap<>();
         for (Labelled labelled : recorders.get()) {
-            labelled.recorder()
-                    .addTo(histograms.computeIfAbsent(labelled.labels(), _ -> LatencyRecorder.newHistogram()));
+            read.reset();
+            labelled.recorder().addTo(read);
+            count(read, histograms.computeIfAbsent(labelled.labels(), _ -> new long[BOUNDS_S.length]));
             sums.merge(labelled.labels(), labelled.recorder().sumNs(), Long::sum);
         }
         List<HistogramDataPointSnapshot> points = histograms.entrySet().stream()
                 .map(entry -> HistogramDataPointSnapshot.builder()
                         .labels(entry.getKey())
-                        .classicHistogramBuckets(buckets(entry.getValue()))
+                        .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS_S, entry.getValue()))
                         .sum(sums.getOrDefault(entry.getKey(), 0L) / NS_PER_S)
                         .build())
                 .toList();
         return new HistogramSnapshot(metadata, points);
     }
 
-    private static ClassicHistogramBuckets buckets(Histogram histogram) {
-        Number[] counts = new Number[BOUNDS_S.length];
-        long[] found = new long[BOUNDS_S.length];
+    private static void count(Histogram histogram, long[] found) {
         for (HistogramIterationValue value : histogram.recordedValues()) {
             double seconds = value.getValueIteratedTo() / NS_PER_S;
             int bucket = 0;
@@ -95,9 +95,5 @@ final class LatencyFamily implements Collector {
             }
             found[bucket] += value.getCountAddedInThisIterationStep();
         }
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] = found[i];
-        }
-        return ClassicHistogramBuckets.of(BOUNDS_S, counts);
     }
 }

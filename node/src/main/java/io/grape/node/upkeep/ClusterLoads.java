@@ -6,13 +6,11 @@ import io.grape.codecs.sbe.ShardLoadsDecoder;
 import io.grape.codecs.sbe.ShardLoadsEncoder;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.load.ShardLoad;
-import io.grape.shards.load.ShardLoad.Rates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -37,9 +35,10 @@ public final class ClusterLoads {
     private final int nodeId;
     private final IntSupplier leader;
     private final Supplier<ShardLoad[]> own;
-    private final Map<Integer, AtomicReferenceArray<Heard>> heard = new ConcurrentHashMap<>();
+    private final Map<Integer, HeardLoads> heard = new ConcurrentHashMap<>();
     private final ShardLoad[] told;
     private final long[] toldNs;
+    private final List<ShardLoad> news = new ArrayList<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(8 << 10);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final ShardLoadsEncoder encoder = new ShardLoadsEncoder();
@@ -49,8 +48,6 @@ public final class ClusterLoads {
     private int next;
     private long tellNs;
     private volatile long nowNs;
-
-    private record Heard(ShardLoad load, long atNs) {}
 
     /**
      * @param nodeId this node
@@ -89,7 +86,7 @@ public final class ClusterLoads {
     }
 
     private int tell(PeerSender peers, int to, long now) {
-        List<ShardLoad> news = new ArrayList<>();
+        news.clear();
         ShardLoad[] mine = own.get();
         int looked = 0;
         while (looked < mine.length && news.size() < MOST_SHARDS) {
@@ -138,33 +135,33 @@ public final class ClusterLoads {
     /** Hears what another node counted. */
     public void heard(DirectBuffer message, int offset, long now) {
         decoder.wrapAndApplyHeader(message, offset, header);
-        AtomicReferenceArray<Heard> of =
-                heard.computeIfAbsent(decoder.sourceNodeId(), node -> new AtomicReferenceArray<>(told.length));
+        HeardLoads of = heard.computeIfAbsent(decoder.sourceNodeId(), node -> new HeardLoads(told.length));
         for (ShardLoadsDecoder.ShardsDecoder shard : decoder.shards()) {
             if (shard.shard() >= 0 && shard.shard() < told.length) {
-                ShardLoad load = new ShardLoad(
-                        shard.shard(),
-                        shard.groupId(),
-                        new Rates(shard.reads(), shard.writes(), shard.bytes(), shard.cpuNs()),
-                        new Rates(shard.longReads(), shard.longWrites(), shard.longBytes(), shard.longCpuNs()),
-                        shard.rows(),
-                        shard.deletedRows(),
-                        shard.heldBytes());
-                of.set(shard.shard(), new Heard(load, now));
+                of.put(shard, now);
             }
         }
+    }
+
+    /** Writes by shard those two figures of {@link #all} that plans are made from, without an object for each. Any thread. */
+    void forPlans(double[] usualCpuNs, long[] heldBytes) {
+        for (ShardLoad load : own.get()) {
+            usualCpuNs[load.shard()] = load.usual().cpuNs();
+            heldBytes[load.shard()] = load.heldBytes();
+        }
+        heard.values().forEach(node -> node.addAfter(nowNs - FORGOTTEN_NS, usualCpuNs, heldBytes));
     }
 
     /** Returns by shard what this node counted and what it heard of others. Any thread. */
     public ShardLoad[] all() {
         ShardLoad[] sums = own.get().clone();
-        long now = nowNs;
-        for (AtomicReferenceArray<Heard> node : heard.values()) {
+        long sinceNs = nowNs - FORGOTTEN_NS;
+        for (HeardLoads node : heard.values()) {
             for (int shard = 0; shard < sums.length; shard++) {
-                Heard last = node.get(shard);
-                if (last != null && now - last.atNs() < FORGOTTEN_NS) {
+                ShardLoad last = node.after(sinceNs, shard);
+                if (last != null) {
                     boolean isUnknown = sums[shard].groupId() == 0;
-                    sums[shard] = isUnknown ? last.load().plus(sums[shard]) : sums[shard].plus(last.load());
+                    sums[shard] = isUnknown ? last.plus(sums[shard]) : sums[shard].plus(last);
                 }
             }
         }

@@ -30,7 +30,7 @@ final class GroupLoads {
     private long searches;
     private long total = -1;
     private ShardContents lastHeld = ShardContents.NONE;
-    private RowCounts lastCounted = RowCounts.NONE;
+    private long lastWalk;
     private double allReadWork;
     private double allWriteWork;
 
@@ -67,13 +67,13 @@ final class GroupLoads {
         long newTotal = counters.total();
         ShardContents held = contents.get();
         RowCounts counted = rows.get();
-        boolean rested = newTotal == total && held.equals(lastHeld) && counted.equals(lastCounted);
+        boolean rested = newTotal == total && held.equals(lastHeld) && counted.walk() == lastWalk;
         if (rested && allReadWork + allWriteWork == 0) {
             return;
         }
         total = newTotal;
         lastHeld = held;
-        lastCounted = counted;
+        lastWalk = counted.walk();
         long newSearches = counters.searches() - searches;
         searches += newSearches;
         long allRows = 0;

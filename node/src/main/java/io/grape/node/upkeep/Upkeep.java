@@ -57,10 +57,7 @@ public record Upkeep(
         int shards = router.table().shardCount();
         long[] bytes = new long[shards];
         double[] cpuNsPerS = new double[shards];
-        for (ShardLoad load : loads.all()) {
-            cpuNsPerS[load.shard()] = load.usual().cpuNs();
-            bytes[load.shard()] = load.heldBytes();
-        }
+        loads.forPlans(cpuNsPerS, bytes);
         if (Arrays.stream(cpuNsPerS).sum() < LEAST_CPU_NS_PER_S) {
             Arrays.fill(cpuNsPerS, 0);
         }

@@ -72,7 +72,7 @@ class LoadSamplerTest {
         GroupLoads loads = new GroupLoads(1, 4, counters, () -> held, () -> counted, 0);
         loads.count();
         assertThat(load(loads, 1).rows()).as("when replicas were compared").isEqualTo(10);
-        counted = new RowCounts(new long[] {29, 12, 0, 1}, new long[] {4, 0, 3, 0});
+        counted = new RowCounts(1, new long[] {29, 12, 0, 1}, new long[] {4, 0, 3, 0});
         counters.searched(1);
         loads.count();
         assertThat(loads.readWork()).as("a search of 42 rows").isEqualTo(42);
