@@ -35,6 +35,7 @@ final class SocketWait implements AutoCloseable {
     private final Selector selector;
     private final Consumer<SelectionKey> onReady = this::onReady;
     private long datagrams;
+    private long waits;
 
     private SocketWait(Selector selector) {
         this.selector = selector;
@@ -76,6 +77,7 @@ final class SocketWait implements AutoCloseable {
     void await(long longestNs) {
         try {
             selector.select(onReady, Math.max(1, TimeUnit.NANOSECONDS.toMillis(longestNs)));
+            waits++;
         } catch (IOException failed) {
             throw fault("cannot be waited for", failed);
         }
@@ -149,6 +151,7 @@ final class SocketWait implements AutoCloseable {
         private final NanoClock clock;
         private boolean isReady;
         private long lookedNs;
+        private long waitsSeen;
 
         Sending(UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
             super(channel, statusIndicator, context);
@@ -159,6 +162,11 @@ final class SocketWait implements AutoCloseable {
         @HotPath
         public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
             long nowNs = clock.nanoTime();
+            if (waitsSeen != waits) {
+                // A wait is as good as a look: it has said whether there is anything.
+                waitsSeen = waits;
+                lookedNs = nowNs;
+            }
             if (!isReady && nowNs - lookedNs < LOOK_NS) {
                 return null;
             }
