@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 
 /**
  * Has the kernels compiled before the first search needs them.
@@ -42,11 +43,21 @@ final class KernelWarmup {
     /** Then the compiler is not going to come. */
     private static final int MOST_PAUSES = 1_000;
 
+    // Enough for a few turns of each loop at every width, and no more: the compiler comes after so many calls, however
+    // long they are.
     private static final int ROWS = 8;
     private static final int BLOCKS = 2;
     private static final int DIMENSION = 100;
-    private static final int CENTRES = 256;
-    private static final int NODES = 32;
+    /** Rows of which a kernel scores in another loop, and one call of how many has them. */
+    private static final int LONG_DIMENSION = 256;
+
+    private static final int LONG_CALLS = 16;
+
+    private static final int CENTRES = 128;
+    private static final int NODES = 4;
+    private static final int LINKS = 32;
+    private static final int GROUPS = 2 * FastScan.GROUP_MULTIPLE;
+    private static final int CENTRE_DIMENSION = 4;
 
     /** Components that a rotation mixes, of the usual dimensions. */
     private static final int POWER = 64;
@@ -59,14 +70,19 @@ final class KernelWarmup {
     static void run(Path directory) {
         DistanceKernel kernel = Kernels.chosen();
         int stride = DistanceKernel.strideBytes(DIMENSION);
+        int longStride = DistanceKernel.strideBytes(LONG_DIMENSION);
+        // What no call has reached is left out of the compiled code, and the first search that gets there has it thrown
+        // away.
+        int[] calls = new int[1];
+        IntSupplier strides = () -> ++calls[0] % LONG_CALLS == 0 ? longStride : stride;
         Path file = directory.resolve("rows");
         try (Arena arena = Arena.ofShared();
-                MappedFile rows = MappedFile.create(file, (long) ROWS * stride)) {
+                MappedFile rows = MappedFile.create(file, (long) ROWS * longStride)) {
             rows.zeroFill(0, rows.bytes());
-            MemorySegment query = arena.allocate(stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
+            MemorySegment query = arena.allocate(longStride, DistanceKernel.ROW_ALIGNMENT_BYTES);
             float[] scores = new float[ROWS];
-            untilCompiled(() -> kernel.squaredDistance(query, rows.memory(), 0, stride, ROWS, scores));
-            untilCompiled(() -> kernel.dot(query, rows.memory(), 0, stride, ROWS, scores));
+            untilCompiled(() -> kernel.squaredDistance(query, rows.memory(), 0, strides.getAsInt(), ROWS, scores));
+            untilCompiled(() -> kernel.dot(query, rows.memory(), 0, strides.getAsInt(), ROWS, scores));
             // The sums are kept, so that none of it is left out.
             untilCompiled(() -> scores[0] += kernel.dot(query, rows.memory(), 0, stride)
                     + kernel.squaredDistance(query, rows.memory(), 0, stride));
@@ -74,13 +90,12 @@ final class KernelWarmup {
             if (Kernels.willUseVectors()) {
                 warmUpGraph(arena);
             }
-            int groups = FastScan.groups(DIMENSION);
             FastScan scan = Kernels.fastScan();
-            MemorySegment table = arena.allocate((long) groups * FastScan.GROUP_BYTES, 64);
+            MemorySegment table = arena.allocate((long) GROUPS * FastScan.GROUP_BYTES, 64);
             // Codes of a tail do not lie in files.
-            MemorySegment blocks = Arena.ofAuto().allocate((long) BLOCKS * FastScan.blockBytes(DIMENSION), 64);
+            MemorySegment blocks = Arena.ofAuto().allocate((long) BLOCKS * GROUPS * FastScan.GROUP_BYTES, 64);
             short[] sums = new short[BLOCKS * FastScan.ROWS];
-            untilCompiled(() -> scan.scan(table, blocks, 0, groups, BLOCKS, sums));
+            untilCompiled(() -> scan.scan(table, blocks, 0, GROUPS, BLOCKS, sums));
             if (Kernels.willUseVectors()) {
                 warmUpTail(sums);
             }
@@ -95,10 +110,10 @@ final class KernelWarmup {
         long at = memory.address();
         long[] addresses = new long[NODES + 1];
         Arrays.fill(addresses, at);
-        int[] sums = new int[NODES + 1];
+        int[] sums = new int[LINKS];
         untilCompiled(() -> CodeSums.ofLong(at, 2, addresses, 0, NODES, sums));
         untilCompiled(() -> CodeSums.ofShort(at, addresses, 0, NODES, sums));
-        untilCompiled(() -> LinkLoads.copy(memory, 0, sums, NODES));
+        untilCompiled(() -> LinkLoads.copy(memory, 0, sums, LINKS));
         int bytes = DistanceKernel.strideBytes(DIMENSION);
         float[] distances = new float[1];
         untilCompiled(() ->
@@ -121,8 +136,8 @@ final class KernelWarmup {
 
     /** What finds near rows among those that wait to be linked. */
     private static void warmUpTail(short[] sums) {
-        float[] vector = new float[DIMENSION];
-        float[] components = new float[DIMENSION * CENTRES];
+        float[] vector = new float[CENTRE_DIMENSION];
+        float[] components = new float[CENTRE_DIMENSION * CENTRES];
         float[] known = new float[CENTRES];
         float[] numbers = new float[sums.length];
         int[] picked = new int[sums.length];
