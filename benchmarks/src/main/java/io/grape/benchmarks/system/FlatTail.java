@@ -19,6 +19,7 @@ import io.grape.client.SearchResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardTable;
+import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -36,9 +37,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches that arrive on a schedule while nothing else goes on, while points are loaded, while shards move, and while a node is lost and
  * comes back. The thread that measures searches; what goes on beside it has a thread and a client of its own.
+ *
+ * <p>Loads and moves come twice: the first time a node runs much of their code uncompiled, and compiles it on the same processors.
  */
 final class FlatTail {
     private static final int PACED_POINTS_PER_SECOND = 1_000;
+    /**
+     * Of the client that measures, as of the threads of nodes that it waits for. With less it would queue behind their compilers and
+     * builders, which a client on another machine does not, and that would count as the store's latency.
+     */
+    private static final int NICE = -10;
+
+    private static final String POLLING_THREAD = "grape-client";
     private static final int VICTIM = 3;
     private static final int MOST_ATTEMPTS = 500;
     private static final int AGAIN_MS = 2;
@@ -111,11 +121,19 @@ final class FlatTail {
                         "phases",
                         "each begins with every point in a graph; but for the recovery, before which " + MISSED
                                 + " points are written that the node missed");
+        boolean isFirst = ThreadPriority.setOf(POLLING_THREAD, NICE) > 0;
+        report.fact("nice value of the client that measures", isFirst ? Integer.toString(NICE) : "unchanged");
         search(2_000_000_000L, settings.seconds() / 4); // warms up
         phase(report, progress, "idle", null);
-        phase(report, progress, "bulk load, paced", (own, stopped) -> load(own, stopped, PACED_POINTS_PER_SECOND));
-        phase(report, progress, "bulk load", (own, stopped) -> load(own, stopped, 0));
-        phase(report, progress, "rebalance", this::rebalance);
+        for (String time : List.of("", ", again")) {
+            phase(
+                    report,
+                    progress,
+                    "bulk load, paced" + time,
+                    (own, stopped) -> load(own, stopped, PACED_POINTS_PER_SECOND));
+            phase(report, progress, "bulk load" + time, (own, stopped) -> load(own, stopped, 0));
+            phase(report, progress, "rebalance" + time, this::rebalance);
+        }
         lose(report, progress);
         report.chart(new LineChart(
                 "Searches while other things go on",
@@ -149,7 +167,13 @@ final class FlatTail {
     }
 
     private Outcome search(long first, double seconds) {
-        return loop(first).run(seconds);
+        // For no longer: threads and processes that are started inherit it.
+        ThreadPriority.add(NICE);
+        try {
+            return loop(first).run(seconds);
+        } finally {
+            ThreadPriority.reset();
+        }
     }
 
     private OpenLoop loop(long first) {
