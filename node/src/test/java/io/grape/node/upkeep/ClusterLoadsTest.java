@@ -54,6 +54,23 @@ class ClusterLoadsTest {
     }
 
     @Test
+    void plansAreMadeFromTheSumsThatPeopleSee() {
+        ofLeader[7] = load(7, 10, 40);
+        counted[7] = load(7, 30, 41);
+        turn(100);
+        double[] cpuNs = new double[SHARDS];
+        long[] heldBytes = new long[SHARDS];
+        listener.forPlans(cpuNs, heldBytes);
+        assertThat(cpuNs[7]).isEqualTo(listener.all()[7].usual().cpuNs()).isEqualTo(40);
+        assertThat(heldBytes[7]).isEqualTo(listener.all()[7].heldBytes()).isEqualTo(41 * 8);
+
+        isCut = true;
+        turn(90_000);
+        listener.forPlans(cpuNs, heldBytes);
+        assertThat(cpuNs[7]).as("what was heard long ago is forgotten").isEqualTo(10);
+    }
+
+    @Test
     void onlyWhatChangedLeavesAndIsAddedUp() {
         ofLeader[7] = load(7, 10, 40);
         counted[7] = load(7, 30, 41);
