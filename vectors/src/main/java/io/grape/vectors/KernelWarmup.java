@@ -125,7 +125,7 @@ final class KernelWarmup {
             for (int level = 0; 1 << level < Transforms.lanes(); level++) {
                 Transforms.lanes(vector, 0, POWER, level);
             }
-            Transforms.vectors(vector, 0, POWER / 2);
+            Transforms.vectors(vector, 0, POWER, POWER / 2);
         });
         long[] products = new long[NODES];
         untilCompiled(() -> {

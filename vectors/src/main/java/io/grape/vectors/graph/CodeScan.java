@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
  * Estimates squared distances of nodes to a query from their 4-bit codes.
  *
  * <p>The query is rounded to {@value #QUERY_LEVELS} steps to either side; its error is a tenth of the code's. A product
- * of levels is below 2^11, so 16-bit lanes hold the sum of four. What lies
+ * of levels is below 2^11, so 16-bit lanes hold the sum of eight. What lies
  * behind the levels of a code is multiplied by zero. Owned by one thread, which is pinned; {@link #prepare} fixes the query.
  */
 final class CodeScan {
@@ -24,7 +24,6 @@ final class CodeScan {
     private static final int QUERY_LEVELS = 127;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT.withOrder(ORDER);
-    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ORDER);
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
 
     private final NodeFiles nodes;
@@ -38,7 +37,9 @@ final class CodeScan {
     private final int words;
     private final MemorySegment weights;
     private final int[] rounded;
-    private final short[] levels;
+    /** Of the words shifted to each nibble, as {@link CodeSums} wants them. */
+    private final short[] shiftedWeights;
+
     private final short[] codeWords;
     private final long[] addresses = new long[NodeLayout.DEGREE + 1];
     private final int[] sums = new int[NodeLayout.DEGREE + 1];
@@ -62,7 +63,7 @@ final class CodeScan {
         // The four nibbles of a word have their weights in four vectors behind each other.
         this.weights = arena.allocate((long) NIBBLES * vectors * STEP, 64);
         this.rounded = new int[layout.paddedDimension()];
-        this.levels = new short[layout.paddedDimension()];
+        this.shiftedWeights = new short[layout.paddedDimension()];
         this.codeWords = new short[words];
         this.errorOfUnit = 4 * NodeCode.ERROR / (float) Math.sqrt(layout.paddedDimension());
         this.hasSigns = layout.hasSigns();
@@ -97,13 +98,17 @@ final class CodeScan {
         step = largest / QUERY_LEVELS;
         float perStep = largest > 0 ? QUERY_LEVELS / largest : 0;
         middle = NodeCode.MIDDLE * QueryLevels.round(query, perStep, rounded);
-        for (int i = 0; i < levels.length; i++) {
-            levels[i] = (short) rounded[i];
+        for (int i = 0; i < words; i++) {
+            shiftedWeights[i] = (short) rounded[i];
+        }
+        for (int i = words; i < rounded.length; i++) {
+            shiftedWeights[i] = (short) (rounded[i] - NodeCode.LEVELS * rounded[i - words]);
         }
         for (int nibble = 0; nibble < NIBBLES; nibble++) {
             for (int first = 0; first < words; first += LANES) {
                 long at = (long) (first / LANES * NIBBLES + nibble) * STEP;
-                MemorySegment.copy(levels, nibble * words + first, weights, SHORT, at, Math.min(LANES, words - first));
+                MemorySegment.copy(
+                        shiftedWeights, nibble * words + first, weights, SHORT, at, Math.min(LANES, words - first));
             }
         }
         if (hasSigns) {
@@ -125,15 +130,10 @@ final class CodeScan {
     @HotPath
     int scan(int[] candidates, int count, float threshold, float[] estimates) {
         long[] bases = nodes.basesAcquire();
-        long ahead = 0;
         for (int i = 0; i < count; i++) {
-            long address = nodes.codeAddress(bases, candidates[i]);
-            addresses[i] = address;
-            for (int at = 0; at < headBytes; at += NodeLayout.LINE_BYTES) {
-                ahead += AddressSpace.ALL.get(LONG, address + at);
-            }
+            addresses[i] = nodes.codeAddress(bases, candidates[i]);
         }
-        touched = ahead;
+        touched = AddressSpace.touch(addresses, count, 0, headBytes);
         int left = hasSigns && threshold < Float.POSITIVE_INFINITY
                 ? signs.keepNearer(candidates, addresses, count, threshold)
                 : count;
@@ -154,7 +154,7 @@ final class CodeScan {
     @HotPath
     private void sumWords(int count) {
         short[] read = codeWords;
-        short[] by = levels;
+        int[] by = rounded;
         for (int i = 0; i < count; i++) {
             MemorySegment.copy(AddressSpace.ALL, SHORT, addresses[i] + levelOffset, read, 0, words);
             int sum = 0;

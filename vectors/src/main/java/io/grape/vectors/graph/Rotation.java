@@ -54,9 +54,7 @@ final class Rotation {
                 half <<= 1;
             }
             for (; half < power; half <<= 1) {
-                for (int block = start; block < start + power; block += half << 1) {
-                    Transforms.vectors(vector, block, half);
-                }
+                Transforms.vectors(vector, start, power, half);
             }
         } else {
             for (; half < power; half <<= 1) {

@@ -103,13 +103,7 @@ final class SignScan {
             // What cannot be compared is kept.
             kept += lower[i] >= threshold ? 0 : 1;
         }
-        long ahead = 0;
-        for (int i = 0; i < kept; i++) {
-            for (int at = levelOffset; at < strideBytes; at += NodeLayout.LINE_BYTES) {
-                ahead += AddressSpace.ALL.get(LONG, addresses[i] + at);
-            }
-        }
-        touched = ahead;
+        touched = AddressSpace.touch(addresses, kept, levelOffset, strideBytes);
         return kept;
     }
 
@@ -129,7 +123,7 @@ final class SignScan {
         }
         for (int i = 0; i < count; i++) {
             float product = twoSteps * (products[i] - half);
-            long factor = addresses[i] + factorOffset;
+            long factor = AddressSpace.within(addresses[i] + factorOffset);
             bounds[i] = squaredLength
                     + AddressSpace.ALL.get(FLOAT, factor + 8)
                     - 2 * AddressSpace.ALL.get(FLOAT, factor) * product

@@ -9,15 +9,15 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Products of 4-bit levels, four to a word, with the levels of a query: 16-bit lanes hold the sum of four.
+ * Products of 4-bit levels, four to a word, with the levels of a query: 16-bit lanes hold the sum of eight.
  *
- * <p>The weights of the four nibbles of a vector of words lie in four vectors behind each other.
+ * <p>The weights of the four nibbles of a vector of words lie in four vectors behind each other. No nibble is masked: a word that is
+ * shifted to one has the higher ones in it, sixteen times each, and the next weight is less by that much. What overflows 16 bits on the way cancels.
  */
 public final class CodeSums {
     private static final VectorSpecies<Short> SHORTS = ShortVector.SPECIES_PREFERRED;
     private static final int STEP = SHORTS.vectorByteSize();
     private static final int NIBBLES = 4;
-    private static final int NIBBLE_MASK = 15;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private CodeSums() {}
@@ -38,19 +38,15 @@ public final class CodeSums {
         ShortVector weights3 = load(weightsOfAll + 3L * STEP);
         for (int i = 0; i < count; i++) {
             ShortVector levels = load(addresses[i] + levelOffset);
-            IntVector pairs = levels.and((short) NIBBLE_MASK)
-                    .mul(weights0)
-                    .add(levels.lanewise(VectorOperators.LSHR, 4)
-                            .and((short) NIBBLE_MASK)
-                            .mul(weights1))
+            IntVector pairs = levels.mul(weights0)
+                    .add(levels.lanewise(VectorOperators.LSHR, 4).mul(weights1))
                     .add(levels.lanewise(VectorOperators.LSHR, 8)
-                            .and((short) NIBBLE_MASK)
                             .mul(weights2)
                             .add(levels.lanewise(VectorOperators.LSHR, 12).mul(weights3)))
                     .reinterpretAsInts();
             sums[i] = pairs.lanewise(VectorOperators.LSHL, 16)
+                    .add(pairs)
                     .lanewise(VectorOperators.ASHR, 16)
-                    .add(pairs.lanewise(VectorOperators.ASHR, 16))
                     .reduceLanes(VectorOperators.ADD);
         }
     }
@@ -69,40 +65,32 @@ public final class CodeSums {
             long weightsOfAll, int vectors, long[] addresses, int levelOffset, int count, int[] sums) {
         addresses[count] = addresses[Math.max(0, count - 1)];
         for (int i = 0; i < count; i += 2) {
-            long first = addresses[i] + levelOffset;
-            long second = addresses[i + 1] + levelOffset;
+            long first = AddressSpace.within(addresses[i] + levelOffset);
+            long second = AddressSpace.within(addresses[i + 1] + levelOffset);
             IntVector totalA = IntVector.zero(IntVector.SPECIES_PREFERRED);
             IntVector totalB = IntVector.zero(IntVector.SPECIES_PREFERRED);
             for (int vector = 0; vector < vectors; vector++) {
                 ShortVector a = load(first + (long) vector * STEP);
                 ShortVector b = load(second + (long) vector * STEP);
-                long at = weightsOfAll + (long) NIBBLES * vector * STEP;
+                long at = AddressSpace.within(weightsOfAll) + (long) NIBBLES * vector * STEP;
                 ShortVector weights = load(at);
-                ShortVector sumA = a.and((short) NIBBLE_MASK).mul(weights);
-                ShortVector sumB = b.and((short) NIBBLE_MASK).mul(weights);
+                ShortVector sumA = a.mul(weights);
+                ShortVector sumB = b.mul(weights);
                 weights = load(at + STEP);
-                sumA = sumA.add(a.lanewise(VectorOperators.LSHR, 4)
-                        .and((short) NIBBLE_MASK)
-                        .mul(weights));
-                sumB = sumB.add(b.lanewise(VectorOperators.LSHR, 4)
-                        .and((short) NIBBLE_MASK)
-                        .mul(weights));
+                sumA = sumA.add(a.lanewise(VectorOperators.LSHR, 4).mul(weights));
+                sumB = sumB.add(b.lanewise(VectorOperators.LSHR, 4).mul(weights));
                 weights = load(at + 2L * STEP);
-                sumA = sumA.add(a.lanewise(VectorOperators.LSHR, 8)
-                        .and((short) NIBBLE_MASK)
-                        .mul(weights));
-                sumB = sumB.add(b.lanewise(VectorOperators.LSHR, 8)
-                        .and((short) NIBBLE_MASK)
-                        .mul(weights));
+                sumA = sumA.add(a.lanewise(VectorOperators.LSHR, 8).mul(weights));
+                sumB = sumB.add(b.lanewise(VectorOperators.LSHR, 8).mul(weights));
                 weights = load(at + 3L * STEP);
                 IntVector pairsA = sumA.add(a.lanewise(VectorOperators.LSHR, 12).mul(weights))
                         .reinterpretAsInts();
                 IntVector pairsB = sumB.add(b.lanewise(VectorOperators.LSHR, 12).mul(weights))
                         .reinterpretAsInts();
-                totalA = totalA.add(pairsA.lanewise(VectorOperators.LSHL, 16).lanewise(VectorOperators.ASHR, 16))
-                        .add(pairsA.lanewise(VectorOperators.ASHR, 16));
-                totalB = totalB.add(pairsB.lanewise(VectorOperators.LSHL, 16).lanewise(VectorOperators.ASHR, 16))
-                        .add(pairsB.lanewise(VectorOperators.ASHR, 16));
+                totalA = totalA.add(
+                        pairsA.lanewise(VectorOperators.LSHL, 16).add(pairsA).lanewise(VectorOperators.ASHR, 16));
+                totalB = totalB.add(
+                        pairsB.lanewise(VectorOperators.LSHL, 16).add(pairsB).lanewise(VectorOperators.ASHR, 16));
             }
             sums[i] = totalA.reduceLanes(VectorOperators.ADD);
             sums[i + 1] = totalB.reduceLanes(VectorOperators.ADD);

@@ -3,6 +3,7 @@ package io.grape.vectors.graph.simd;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.segment.AddressSpace;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorOperators;
@@ -36,23 +37,22 @@ public final class SignSums {
      */
     @HotPath
     public static void products(long planes, int planeBytes, long[] addresses, int count, long[] products) {
-        if (planeBytes == STEP) {
-            ofVector(planes, addresses, count, products);
-        } else {
-            ofVectors(planes, planeBytes, addresses, count, products);
+        Arrays.fill(products, 0);
+        for (int at = 0; at < planeBytes; at += STEP) {
+            add(planes, planeBytes, at, addresses, count, products);
         }
     }
 
-    /** The query stays in registers. */
+    /** Adds the products of one vector of the signs; that of the query stays in registers. */
     @HotPath
-    private static void ofVector(long planes, long[] addresses, int count, long[] products) {
-        LongVector ones = load(planes);
-        LongVector twos = load(planes + STEP);
-        LongVector fours = load(planes + 2L * STEP);
-        LongVector eights = load(planes + 3L * STEP);
-        LongVector negative = load(planes + 4L * STEP);
+    private static void add(long planes, int planeBytes, int at, long[] addresses, int count, long[] products) {
+        LongVector ones = load(planes + at);
+        LongVector twos = load(planes + at + planeBytes);
+        LongVector fours = load(planes + at + 2L * planeBytes);
+        LongVector eights = load(planes + at + 3L * planeBytes);
+        LongVector negative = load(planes + at + 4L * planeBytes);
         for (int i = 0; i < count; i++) {
-            LongVector signs = load(addresses[i]);
+            LongVector signs = load(addresses[i] + at);
             LongVector low = signs.and(twos).lanewise(VectorOperators.BIT_COUNT);
             LongVector high = signs.and(eights).lanewise(VectorOperators.BIT_COUNT);
             low = low.add(low).add(signs.and(ones).lanewise(VectorOperators.BIT_COUNT));
@@ -61,29 +61,8 @@ public final class SignSums {
                     .lanewise(VectorOperators.LSHL, 2);
             LongVector highest =
                     signs.and(negative).lanewise(VectorOperators.BIT_COUNT).lanewise(VectorOperators.LSHL, 4);
-            products[i] = low.add(high).sub(highest).reduceLanes(VectorOperators.ADD);
+            products[i] += low.add(high).sub(highest).reduceLanes(VectorOperators.ADD);
         }
-    }
-
-    @HotPath
-    private static void ofVectors(long planes, int planeBytes, long[] addresses, int count, long[] products) {
-        for (int i = 0; i < count; i++) {
-            LongVector total = LongVector.zero(LONGS);
-            for (int at = 0; at < planeBytes; at += STEP) {
-                LongVector signs = load(addresses[i] + at);
-                LongVector sum = counted(signs, planes + at + 4L * planeBytes).neg();
-                sum = sum.add(sum).add(counted(signs, planes + at + 3L * planeBytes));
-                sum = sum.add(sum).add(counted(signs, planes + at + 2L * planeBytes));
-                sum = sum.add(sum).add(counted(signs, planes + at + (long) planeBytes));
-                total = total.add(sum.add(sum).add(counted(signs, planes + at)));
-            }
-            products[i] = total.reduceLanes(VectorOperators.ADD);
-        }
-    }
-
-    @HotPath
-    private static LongVector counted(LongVector signs, long plane) {
-        return signs.and(load(plane)).lanewise(VectorOperators.BIT_COUNT);
     }
 
     @HotPath

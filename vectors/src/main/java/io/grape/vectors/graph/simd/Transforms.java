@@ -31,10 +31,14 @@ public final class Transforms {
         }
     }
 
-    /** Sums and differences of two halves. */
+    /**
+     * Sums and differences at the distance {@code half} of what lies within {@code power} components. One loop for all blocks: to enter one
+     * costs more than the few turns of a block.
+     */
     @HotPath
-    public static void vectors(float[] vector, int block, int half) {
-        for (int i = block; i < block + half; i += LANES) {
+    public static void vectors(float[] vector, int start, int power, int half) {
+        for (int done = 0; done < power / 2; done += LANES) {
+            int i = start + done + (done & -half);
             FloatVector a = FloatVector.fromArray(SPECIES, vector, i);
             FloatVector b = FloatVector.fromArray(SPECIES, vector, i + half);
             a.add(b).intoArray(vector, i);

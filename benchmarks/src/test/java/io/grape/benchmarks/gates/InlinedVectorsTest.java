@@ -1,0 +1,49 @@
+package io.grape.benchmarks.gates;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A vector that crosses a call becomes an object, and whether the compiler inlines by itself depends on what it happened to compile first. */
+class InlinedVectorsTest {
+    private static final String INLINE = "-XX:CompileCommand=inline,";
+    private static final Repository REPOSITORY = Repository.find();
+
+    @Test
+    void theFlagsNameEveryHotMethodThatTakesOrReturnsAVector() throws IOException {
+        List<String> patterns = Files.readAllLines(REPOSITORY.root().resolve("bin/jvm-flags")).stream()
+                .filter(flag -> flag.startsWith(INLINE))
+                .map(flag -> flag.substring(INLINE.length()).replace("*", ".*"))
+                .toList();
+        List<String> methods = hotMethodsWithVectors();
+
+        assertThat(methods).isNotEmpty().allMatch(method -> patterns.stream().anyMatch(method::matches));
+        assertThat(patterns).allMatch(pattern -> methods.stream().anyMatch(method -> method.matches(pattern)));
+    }
+
+    private static List<String> hotMethodsWithVectors() throws IOException {
+        List<Path> classFiles = REPOSITORY.classFiles("vectors", "main");
+        List<String> hot = HotPathRules.marked(classFiles);
+        List<String> found = new ArrayList<>();
+        for (Path file : classFiles) {
+            ClassModel type = ClassFile.of().parse(file);
+            String owner = type.thisClass().asInternalName().replace('/', '.');
+            for (MethodModel method : type.methods()) {
+                String name = method.methodName().stringValue();
+                if (method.methodType().stringValue().contains("jdk/incubator/vector/")
+                        && hot.contains(owner + "." + name)) {
+                    found.add(owner + "::" + name);
+                }
+            }
+        }
+        return found;
+    }
+}
