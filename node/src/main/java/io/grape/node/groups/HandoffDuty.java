@@ -231,7 +231,7 @@ public final class HandoffDuty implements InboundDuty {
         boolean isWaiting = there.source().holding().sealedFor() == id
                 || here.destination().holding().sealedFor() == id;
         meter.seals().saw(entry.shard(), id, isWaiting, nowNs);
-        boolean isGivenUp = givenUp.getOrDefault(entry.shard(), 0L) == id;
+        boolean isGivenUp = givenUp.getOrDefault(entry.shard(), 0L) == id || isTooLarge(entry, here);
         HandoffStep step = HandoffCoordinator.next(entry, there.source(), here.destination(), limits, isGivenUp);
         if (step == HandoffStep.COPY && isQuiet(source, here)) {
             step = HandoffStep.SEAL;
@@ -261,6 +261,26 @@ public final class HandoffDuty implements InboundDuty {
         }
         copies.end(entry.shard());
         return 0;
+    }
+
+    /**
+     * A copy lies on the heap of every replica of the destination, and again after each start. Only who may abort judges: another node
+     * with less heap would stand still where the rest go on, perhaps with the shard sealed.
+     */
+    private boolean isTooLarge(MigrationTable.Entry entry, ShardViews here) {
+        long id = entry.migration().migrationId();
+        if (!leads(HostedGroups.METADATA)
+                || here.destination().holding().staging() != id
+                || !limits.isTooLarge(here.cursor().nextNumber())) {
+            return false;
+        }
+        givenUp.put(entry.shard(), id);
+        LOG.warn(
+                "shard={} stays with group={}: it has more than the {} MiB that a copy may take of the heap; raise -Xmx on all nodes",
+                entry.shard(),
+                entry.migration().source(),
+                limits.maxCopyBytes() >> 20);
+        return true;
     }
 
     /** The source has applied nothing since the last round: another one would copy nothing. */

@@ -85,7 +85,8 @@ public record Ingress(
         RequestGate.Operators operators = new RequestGate.Operators(ShardMoves.NONE, RebalanceDesk.NONE, admin);
         if (groups.metadata().state().commands() instanceof ClusterState cluster) {
             duties.add(new CatalogSpreader(groups, cluster, proposals));
-            HandoffDuty handoffs = new HandoffDuty(groups, cluster, proposals, limits, upkeep.handoffs(), network);
+            HandoffLimits fitting = limits.withMaxCopyBytes(upkeep.rebalance().mostBytes());
+            HandoffDuty handoffs = new HandoffDuty(groups, cluster, proposals, fitting, upkeep.handoffs(), network);
             duties.add(handoffs);
             frames = handoffs::onPeerFrame;
             RebalanceDuty rebalance =

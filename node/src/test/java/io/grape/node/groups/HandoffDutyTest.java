@@ -44,6 +44,8 @@ class HandoffDutyTest {
     private static final int SHARD = 0;
 
     private static final int DIMENSION = 64;
+    /** Some 7,000 points. */
+    private static final long MAX_COPY_BYTES = 2 << 20;
 
     private record Proposal(int groupId, UnsafeBuffer command) {}
 
@@ -58,7 +60,7 @@ class HandoffDutyTest {
             groups,
             cluster,
             this::propose,
-            HandoffLimits.DEFAULT,
+            HandoffLimits.DEFAULT.withMaxCopyBytes(MAX_COPY_BYTES),
             HandoffMeter.unlimited(),
             (nodeId, message, offset, length) -> false);
     private Runnable whenAsked = () -> {};
@@ -178,7 +180,27 @@ class HandoffDutyTest {
     /** What is committed must be applied, by every replica, and again after each start. */
     @Test
     void aShardForWhichTheOtherGroupHasNoRoomStaysWhereItIs(@TempDir Path directory) {
-        long[] budgets = {0, 64L << 20, 2L << 20};
+        assertThat(ownerAfterMove(directory, 5_000, 2L << 20)).isEqualTo(1);
+    }
+
+    @Test
+    void aShardWhoseCopyWouldFillTheHeapStaysWhereItIs(@TempDir Path directory) {
+        long[] mostStaged = new long[1];
+        whenAsked = () -> mostStaged[0] =
+                Math.max(mostStaged[0], machines.get(2).commands().arrivingBytes());
+
+        assertThat(ownerAfterMove(directory, 15_000, 64L << 20)).isEqualTo(1);
+        assertThat(mostStaged[0]).isBetween(MAX_COPY_BYTES, MAX_COPY_BYTES * 11 / 10);
+    }
+
+    @Test
+    void aShardJustBelowThatLimitMoves(@TempDir Path directory) {
+        assertThat(ownerAfterMove(directory, 6_500, 64L << 20)).isEqualTo(2);
+    }
+
+    /** Asks for a shard of so many points to go to group 2, whose stores have a budget; its owner must have them all in the end. */
+    private int ownerAfterMove(Path directory, int points, long budgetBytes) {
+        long[] budgets = {0, 64L << 20, budgetBytes};
         stores = groupId -> (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                 directory.resolve(groupId + "-" + id), new VectorShape(dimension, Metric.DOT), budgets[groupId])));
         CatalogEntry catalog = new CatalogEntry(
@@ -190,7 +212,7 @@ class HandoffDutyTest {
         }
         CollectionStore full = machines.get(1).catalog().all().getFirst().store();
         UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
-        for (long id = 0; full.size() < 5_000; id++) {
+        for (long id = 0; full.size() < points; id++) {
             if (router.table().shardOf(1, 0, id) == SHARD) {
                 full.upsert(0, id, 1, vector, 0, vector, 0, 0);
             }
@@ -198,9 +220,11 @@ class HandoffDutyTest {
         assertThat(duty.request(SHARD, 2, ShardMoves.Told.NOBODY)).isEqualTo(ErrorCode.OK);
         run();
         assertThat(migration().isFinished()).isTrue();
-        assertThat(router.table().groupOf(SHARD)).isEqualTo(1);
-        assertThat(full.size()).isEqualTo(5_000);
+        int owner = router.table().groupOf(SHARD);
+        assertThat(machines.get(owner).catalog().all().getFirst().store().size())
+                .isEqualTo(points);
         assertThat(machines.get(2).commands().arrivingBytes()).isZero();
         machines.forEach(StateMachine::close);
+        return owner;
     }
 }

@@ -34,7 +34,7 @@ public record NodeSettings(
     private static final int LARGER = 64;
 
     /** Small chunks, so that a shard of a few rows takes several; a second round even after a quiet one. */
-    static final HandoffLimits HANDOFF = new HandoffLimits(1, 4, 64, 120);
+    static final HandoffLimits HANDOFF = new HandoffLimits(1, 4, 64, 120, Long.MAX_VALUE);
 
     /** Where a node's journal lies on its disk. */
     public static final Path JOURNAL = Path.of("journal");
