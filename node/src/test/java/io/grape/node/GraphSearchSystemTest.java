@@ -87,12 +87,13 @@ class GraphSearchSystemTest {
         }
     }
 
+    /** Asks for the last point: as long as any row waits, that one does, and no sieve of the tail holds it back. */
     private static void awaitLinked(GrapeClient client, CollectionInfo points) {
         long begunNs = System.nanoTime();
-        SearchResult result = client.search(points, vector(1), 1, Consistency.LOCAL);
+        SearchResult result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
         while (result.exact() || result.scanned() > 0) {
             assertThat(Duration.ofNanos(System.nanoTime() - begunNs)).isLessThan(Duration.ofMinutes(1));
-            result = client.search(points, vector(1), 1, Consistency.LOCAL);
+            result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
         }
     }
 
