@@ -90,6 +90,8 @@ public final class ArrivalBenchmark {
             awaitLinked(links);
             SearchSchedule schedule = new SearchSchedule(
                     searcher, FloatRows.map(set.queryFile(), set.dimension()), set.dimension(), settings.beam());
+            // The first exact search has compiled code thrown away: now, and not just before a stretch.
+            schedule.recall();
             // What searches run while rows wait is other code, which has to be compiled too.
             arrive(schedule, settings.seconds() / 2);
             awaitLinked(links);
