@@ -46,7 +46,8 @@ public final class Segment implements AutoCloseable {
     private final long vectorOffset;
 
     private int preparedRows;
-    private int preparedVectors;
+    /** Offset up to which the file has blocks for vectors. */
+    private long preparedVectors;
 
     @SuppressWarnings("unused") // through ROWS
     private int rows;
@@ -61,6 +62,7 @@ public final class Segment implements AutoCloseable {
         this.createdAtOffset = layout.createdAtOffset();
         this.deletedAtOffset = layout.deletedAtOffset();
         this.vectorOffset = layout.vectorOffset();
+        this.preparedVectors = vectorOffset;
     }
 
     /** Makes an empty segment; its bytes must have been reserved. */
@@ -94,7 +96,7 @@ public final class Segment implements AutoCloseable {
                 }
             }
             segment.preparedRows = checkpointRows;
-            segment.preparedVectors = checkpointRows;
+            segment.preparedVectors = segment.vectorOffset(checkpointRows);
             segment.rowsRelease(checkpointRows);
             return segment;
         } catch (RuntimeException e) {
@@ -159,20 +161,25 @@ public final class Segment implements AutoCloseable {
         if (row >= preparedRows) {
             prepareAhead(row);
         }
-        if (row >= preparedVectors) {
-            int end = endAhead(row);
-            zeroColumn(vectorOffset, layout.strideBytes(), row, end);
-            preparedVectors = end;
+        prepareVectors(row + 1);
+    }
+
+    /**
+     * In huge pages. Besides what that spares searches, the system interrupts every core of the process for each page that it writes to the
+     * disk.
+     */
+    @HotPath
+    private void prepareVectors(int endRow) {
+        // A kernel reads a few rows beyond the last, and what is read before it is written gets small pages.
+        long to = vectorOffset(Math.min(layout.rowCapacity(), endRow + SegmentLayout.ROW_MULTIPLE));
+        if (to > preparedVectors) {
+            preparedVectors = file.zeroFillAhead(preparedVectors, to, layout.fileBytes());
         }
     }
 
-    private int endAhead(int row) {
-        int ahead = Math.max(SegmentLayout.ROW_MULTIPLE, WRITE_AHEAD_BYTES / layout.strideBytes());
-        return (int) Math.min(layout.rowCapacity(), (long) row + ahead);
-    }
-
     private void prepareAhead(int row) {
-        int end = endAhead(row);
+        int ahead = Math.max(SegmentLayout.ROW_MULTIPLE, WRITE_AHEAD_BYTES / layout.strideBytes());
+        int end = (int) Math.min(layout.rowCapacity(), (long) row + ahead);
         zeroColumn(layout.idOffset(), SegmentLayout.ID_BYTES, row, end);
         zeroColumn(versionOffset, Long.BYTES, row, end);
         zeroColumn(createdAtOffset, Long.BYTES, row, end);
@@ -195,9 +202,8 @@ public final class Segment implements AutoCloseable {
      */
     @HotPath
     void writeVectors(int row, ByteBuffer rows) {
-        int end = row + rows.remaining() / layout.strideBytes();
+        prepareVectors(row + rows.remaining() / layout.strideBytes());
         file.write(rows, vectorOffset(row));
-        preparedVectors = Math.max(preparedVectors, end);
     }
 
     /** Fills the fixed columns of an unpublished row. Writer only, after {@link #prepareRow}. */
