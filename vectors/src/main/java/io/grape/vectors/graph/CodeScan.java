@@ -112,7 +112,7 @@ final class CodeScan {
             }
         }
         if (hasSigns) {
-            signs.prepare(query, largest, squared);
+            signs.prepare(rounded, step, squared);
         }
     }
 

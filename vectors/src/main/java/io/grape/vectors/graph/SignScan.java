@@ -12,16 +12,24 @@ import java.nio.ByteOrder;
 /**
  * Bounds squared distances from below by the signs of long codes, so that the levels of what is far away are never read.
  *
- * <p>The query is rounded to {@value #LARGEST} steps to either side and laid out in {@value #PLANES} planes of bits, two's
- * complement, so that a product with signs is a sum of counted bits. Owned by one thread; {@link #prepare} fixes the query.
+ * <p>The query is rounded to {@value #LEVELS} levels and laid out in {@value #PLANES} planes of bits, two's complement, so that a product with signs is a sum of
+ * counted bits. So few levels add a twentieth to the error that signs have anyway; the bounds allow for what they add for the query at hand.
+ * Owned by one thread; {@link #prepare} fixes the query.
  */
 final class SignScan {
     private static final int STEP = Kernels.vectorBytes();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ORDER);
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
-    private static final int PLANES = 5;
-    private static final int LARGEST = (1 << (PLANES - 1)) - 1;
+    private static final int PLANES = 3;
+    private static final int LEVELS = 1 << PLANES;
+    /** Standard deviations from one level to the next: loses least of a normal variable, some 4 % of its variance. */
+    private static final float LEVEL_WIDTH = 0.62f;
+
+    /** What a share of the query's variance that is lost adds to the variance of an estimate by signs. */
+    private static final double LOSS_WEIGHT = Math.PI / (Math.PI - 2);
+
+    private static final int FRACTION_BITS = 16;
     /** Standard errors below the estimate where the bound is: of twenty distances one is lower. */
     private static final float ERRORS = 1.65f;
 
@@ -56,22 +64,48 @@ final class SignScan {
     /**
      * Fixes a rotated, centred query.
      *
-     * @param largest its largest component, without sign
+     * @param query   its components in whole steps, at most 127 of them
+     * @param squared its squared length
      */
     @HotPath
-    void prepare(float[] query, float largest, float squared) {
-        squaredLength = squared;
-        allowance = ERRORS * (float) Math.sqrt(squared);
-        float perStep = largest > 0 ? LARGEST / largest : 0;
-        int sum = QueryLevels.round(query, perStep, levels);
+    void prepare(int[] query, float step, float squared) {
+        float ofQuery = Math.max(1, dot(query, query));
+        int sum = round(query, LEVEL_WIDTH * (float) Math.sqrt(ofQuery / query.length));
         for (int plane = 0; plane < PLANES; plane++) {
             for (int first = 0; first < query.length; first += Long.SIZE) {
                 planes.set(LONG, (long) plane * planeBytes + first / Byte.SIZE, bits(first, plane));
             }
         }
+        // Scaled so, the levels are the query and something at right angles to it: estimates have no bias.
+        float scale = ofQuery / Math.max(1, dot(query, levels));
+        float lost = Math.max(0, scale * scale * dot(levels, levels) / ofQuery - 1);
+        squaredLength = squared;
+        allowance = ERRORS * (float) Math.sqrt(squared * (1 + LOSS_WEIGHT * lost));
         // <q, s> is twice the sum over the components above zero, less the sum of all.
-        twoSteps = 2 * largest / LARGEST;
+        twoSteps = 2 * step * scale;
         half = sum / 2f;
+    }
+
+    /** Writes the levels and returns their sum. */
+    @HotPath
+    private int round(int[] query, float width) {
+        int perLevel = (int) ((1 << FRACTION_BITS) / width);
+        int sum = 0;
+        for (int i = 0; i < query.length; i++) {
+            int nearest = (query[i] * perLevel + (1 << (FRACTION_BITS - 1))) >> FRACTION_BITS;
+            levels[i] = Math.max(-LEVELS / 2, Math.min(LEVELS / 2 - 1, nearest));
+            sum += levels[i];
+        }
+        return sum;
+    }
+
+    @HotPath
+    private static int dot(int[] shorter, int[] other) {
+        int sum = 0;
+        for (int i = 0; i < shorter.length; i++) {
+            sum += shorter[i] * other[i];
+        }
+        return sum;
     }
 
     /** One bit of 64 levels. */
@@ -138,9 +172,7 @@ final class SignScan {
         long total = 0;
         for (int at = 0; at < planeBytes; at += Long.BYTES) {
             long signs = AddressSpace.ALL.get(LONG, code + at);
-            long sum = -counted(signs, at + 4L * planeBytes);
-            sum = 2 * sum + counted(signs, at + 3L * planeBytes);
-            sum = 2 * sum + counted(signs, at + 2L * planeBytes);
+            long sum = -counted(signs, at + 2L * planeBytes);
             sum = 2 * sum + counted(signs, at + (long) planeBytes);
             total += 2 * sum + counted(signs, at);
         }

@@ -129,7 +129,9 @@ class CodeScanProperty {
             for (float component : query) {
                 largest = Math.max(largest, Math.abs(component));
             }
-            signs.prepare(query, largest, (float) dot(query, query));
+            int[] rounded = new int[query.length];
+            QueryLevels.round(query, 127 / largest, rounded);
+            signs.prepare(rounded, largest / 127, (float) dot(query, query));
             long[] codes = new long[NODES];
             Arrays.setAll(codes, node -> nodes.codeAddress(nodes.basesAcquire(), node));
             float[] bounds = signs.bounds(codes, NODES);

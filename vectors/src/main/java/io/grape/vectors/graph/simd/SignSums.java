@@ -9,7 +9,7 @@ import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Products of signs with a query in five planes of bits, as sums of counted bits. */
+/** Products of signs with a query in three planes of bits, as sums of counted bits. */
 public final class SignSums {
     private static final VectorSpecies<Long> LONGS = LongVector.SPECIES_PREFERRED;
     private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
@@ -32,7 +32,7 @@ public final class SignSums {
     /**
      * Writes the products of the query with the signs at some addresses.
      *
-     * @param planes     address of the five planes, the lowest bits first
+     * @param planes     address of the three planes, the lowest bits first
      * @param planeBytes a multiple of a vector's bytes
      */
     @HotPath
@@ -48,20 +48,13 @@ public final class SignSums {
     private static void add(long planes, int planeBytes, int at, long[] addresses, int count, long[] products) {
         LongVector ones = load(planes + at);
         LongVector twos = load(planes + at + planeBytes);
-        LongVector fours = load(planes + at + 2L * planeBytes);
-        LongVector eights = load(planes + at + 3L * planeBytes);
-        LongVector negative = load(planes + at + 4L * planeBytes);
+        LongVector negative = load(planes + at + 2L * planeBytes);
         for (int i = 0; i < count; i++) {
             LongVector signs = load(addresses[i] + at);
-            LongVector low = signs.and(twos).lanewise(VectorOperators.BIT_COUNT);
-            LongVector high = signs.and(eights).lanewise(VectorOperators.BIT_COUNT);
-            low = low.add(low).add(signs.and(ones).lanewise(VectorOperators.BIT_COUNT));
-            high = high.add(high)
-                    .add(signs.and(fours).lanewise(VectorOperators.BIT_COUNT))
-                    .lanewise(VectorOperators.LSHL, 2);
-            LongVector highest =
-                    signs.and(negative).lanewise(VectorOperators.BIT_COUNT).lanewise(VectorOperators.LSHL, 4);
-            products[i] += low.add(high).sub(highest).reduceLanes(VectorOperators.ADD);
+            LongVector sum = signs.and(negative).lanewise(VectorOperators.BIT_COUNT);
+            sum = signs.and(twos).lanewise(VectorOperators.BIT_COUNT).sub(sum.add(sum));
+            sum = sum.add(sum).add(signs.and(ones).lanewise(VectorOperators.BIT_COUNT));
+            products[i] += sum.reduceLanes(VectorOperators.ADD);
         }
     }
 
