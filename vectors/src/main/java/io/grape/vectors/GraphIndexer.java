@@ -99,6 +99,20 @@ public final class GraphIndexer implements AutoCloseable {
         }
     }
 
+    /**
+     * Codes rows that wait where many do, and does nothing else of {@link #buildWork}. Not for a helper.
+     *
+     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     */
+    public void codeTail() {
+        store.enter(pin);
+        try {
+            searched.tail().work(graph.indexedAcquire(), CODED_ROWS);
+        } finally {
+            pin.leave();
+        }
+    }
+
     /** Reads what the sweep has not asked the disk for yet; a page that it does not give is damage of the graph, with its place. */
     private int rehearse() {
         try {
@@ -135,6 +149,11 @@ public final class GraphIndexer implements AutoCloseable {
     public long backlog() {
         return Math.max(0, store.rows().rowCount() - graph.indexedAcquire())
                 + graph.lostAcquire().count();
+    }
+
+    /** Returns whether a long tail was searched since this was asked last. The thread that builds. */
+    public boolean takeTailSearched() {
+        return searched.tail().takeScanned();
     }
 
     /** Whether the graph may differ from its last checkpoint. Any thread. */

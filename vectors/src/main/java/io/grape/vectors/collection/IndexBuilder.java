@@ -4,11 +4,12 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Links what arrives in any collection, a row at a turn, on a thread of its own that parks while there is nothing to do.
  *
- * <p>After each row it offers its core to others. Threads: {@link #add}, {@link #hold} and {@link #go} any; the rest the
+ * <p>After each row it offers its core to others, and during a {@link Flood} it leaves them most of it. Threads: {@link #add}, {@link #hold} and {@link #go} any; the rest the
  * builder's.
  */
 public final class IndexBuilder implements Agent {
@@ -20,6 +21,7 @@ public final class IndexBuilder implements Agent {
     private final CopyOnWriteArrayList<VectorCollection> collections = new CopyOnWriteArrayList<>();
     private final LinkingPace pace;
     private volatile boolean held;
+    private volatile boolean hasHelpers;
     private volatile boolean hasCaughtUp;
     private boolean isToStepAside;
 
@@ -62,6 +64,7 @@ public final class IndexBuilder implements Agent {
      * @param number tells its thread from others
      */
     public IndexHelper newHelper(int number) {
+        hasHelpers = true;
         return new IndexHelper(collections, pace, number);
     }
 
@@ -83,9 +86,7 @@ public final class IndexBuilder implements Agent {
         int done = 0;
         for (VectorCollection collection : collections) {
             try {
-                done += collection.mayLink(pace)
-                        ? collection.buildWork(collection.tailRows() > 0 ? 1 : NODES_A_TURN)
-                        : collection.checkpointWork();
+                done += turn(collection);
             } catch (VectorsException e) {
                 forgetIfClosed(collection, e);
             }
@@ -98,6 +99,17 @@ public final class IndexBuilder implements Agent {
             LinkingPriority.giveWay();
         }
         return done;
+    }
+
+    private int turn(VectorCollection collection) {
+        if (!collection.mayLink(pace)) {
+            return collection.checkpointWork();
+        }
+        if (collection.tailRows() == 0) {
+            return collection.buildWork(NODES_A_TURN);
+        }
+        // Whoever asks for helpers has cores to spare.
+        return hasHelpers ? collection.buildWork(1) : collection.linkUnlessFlooded(SystemNanoClock.INSTANCE);
     }
 
     private boolean areTailsShort() {

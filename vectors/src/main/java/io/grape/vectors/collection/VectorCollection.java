@@ -12,8 +12,10 @@ import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,7 @@ public final class VectorCollection implements AutoCloseable {
     private final IndexConfig config;
     private final boolean mayHaveGraph;
     private final long maxTailRows;
+    private final Flood flood = new Flood();
     private volatile @Nullable GraphIndexer indexer;
     private volatile IndexState state;
     private volatile boolean checkpointWanted;
@@ -274,6 +277,22 @@ public final class VectorCollection implements AutoCloseable {
             standStill(e);
             return 0;
         }
+    }
+
+    /** Links a row of those that wait; during a {@link Flood} mostly just codes those that have arrived. Builder only. Returns the work done. */
+    int linkUnlessFlooded(NanoClock clock) {
+        GraphIndexer linking = Objects.requireNonNull(indexer, "rows wait, so there is a graph");
+        long nowNs = clock.nanoTime();
+        if (flood.isLookDue(nowNs)) {
+            flood.look(store.rowCount(), linking.indexed(), linking.takeTailSearched() && !isTailHalfFull(), nowNs);
+        }
+        if (flood.rests(nowNs)) {
+            linking.codeTail();
+            return 0;
+        }
+        int done = buildWork(1);
+        flood.onTurn(nowNs, clock.nanoTime());
+        return done;
     }
 
     /** Says that the graph has no room, and throws whatever else is wrong. */

@@ -22,15 +22,15 @@ public final class EarlyCodes {
     }
 
     /**
-     * Makes room for the nodes below a number.
+     * Makes room for the codes of the nodes below a number.
      *
      * @return false if the budget or the disk has none, which the linker reports when it gets there
      */
     public boolean reserve(int end) {
         try {
             synchronized (graph) {
-                while (nodes.prepared() < end) {
-                    nodes.prepare(nodes.prepared(), rows.nextFileBytes());
+                while (nodes.withCodes() < end) {
+                    nodes.prepareCode(nodes.withCodes(), rows.nextFileBytes());
                 }
             }
             return true;

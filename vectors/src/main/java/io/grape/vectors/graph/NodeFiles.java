@@ -51,6 +51,7 @@ final class NodeFiles implements AutoCloseable {
     private volatile long[] bases = {};
     private volatile int[][] inDegrees = {};
     private int prepared;
+    private int withCodes;
     /** Up to where codes may be written in the last file. */
     private long preparedCodes;
 
@@ -188,9 +189,9 @@ final class NodeFiles implements AutoCloseable {
         COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, -1);
     }
 
-    /** Nodes below it may be written. Under the graph's lock. */
-    int prepared() {
-        return prepared;
+    /** Codes of the nodes below it may be written. Under the graph's lock. */
+    int withCodes() {
+        return withCodes;
     }
 
     /**
@@ -201,6 +202,17 @@ final class NodeFiles implements AutoCloseable {
      * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing changed then
      */
     void prepare(int node, long nextRowBytes) {
+        prepareCode(node, nextRowBytes);
+        if (node >= prepared) {
+            int end = endAhead(node);
+            long links = linksOffset(node);
+            files[file(node)].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.LINK_BYTES);
+            preparedUpTo(end);
+        }
+    }
+
+    /** As {@link #prepare}, for the code alone: zeros for edges that come a minute later would be written to the disk for nothing. */
+    void prepareCode(int node, long nextRowBytes) {
         if (files.length == 0 && !budget.fits(layout.fileBytes() + nextRowBytes)) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
@@ -210,17 +222,18 @@ final class NodeFiles implements AutoCloseable {
         while (node >>> shift >= files.length) {
             createFile();
         }
-        if (node >= prepared) {
-            int index = node >>> shift;
-            int end = (int) Math.min((long) (index + 1) << shift, (long) node + WRITE_AHEAD_NODES);
+        if (node >= withCodes) {
+            int end = endAhead(node);
             long codes = codeOffset(node) + (long) (end - node) * codeStride;
             if (codes > preparedCodes) {
-                preparedCodes = files[index].zeroFillAhead(preparedCodes, codes, linksOffset);
+                preparedCodes = files[file(node)].zeroFillAhead(preparedCodes, codes, linksOffset);
             }
-            long links = linksOffset(node);
-            files[index].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.LINK_BYTES);
-            preparedUpTo(end);
+            withCodes = end;
         }
+    }
+
+    private int endAhead(int node) {
+        return (int) Math.min((long) (file(node) + 1) << shift, (long) node + WRITE_AHEAD_NODES);
     }
 
     private void preparedUpTo(int end) {
@@ -280,6 +293,7 @@ final class NodeFiles implements AutoCloseable {
             add(file);
         }
         preparedUpTo(count);
+        withCodes = count;
         preparedCodes = codeOffset(count);
     }
 

@@ -24,7 +24,14 @@ final class IdMapGrowth {
 
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
+    /** While there is time: leaves four fifths of the core to whoever codes the rows that arrive. */
+    private static final long LONG_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    /** It is to be done when this share of the larger map's entries has arrived, long before the writer would wait. */
+    private static final double ARRIVED_SHARE = 0.05;
+
     private final LiveRows rows;
+    private final long rowsAtFirst;
     private final CompletableFuture<Filled> result = new CompletableFuture<>();
     private volatile boolean stopped;
 
@@ -38,6 +45,7 @@ final class IdMapGrowth {
 
     private IdMapGrowth(LiveRows rows) {
         this.rows = rows;
+        this.rowsAtFirst = rows.rowCount();
     }
 
     /**
@@ -78,7 +86,8 @@ final class IdMapGrowth {
                     file.map().put(key, entry);
                 }
             }
-            LockSupport.parkNanos(PAUSE_NS);
+            double due = (rows.rowCount() - rowsAtFirst) / (ARRIVED_SHARE * file.entries());
+            LockSupport.parkNanos(copied < due * rows.rowCount() ? PAUSE_NS : LONG_PAUSE_NS);
         }
         return copied;
     }

@@ -59,6 +59,8 @@ public final class TailCodes {
     /** What is only written, and a copy that is being made, needs no codes. */
     private volatile boolean isSearched;
 
+    private volatile boolean wasScanned;
+
     public TailCodes(VectorGraph graph, RowVectors rows) {
         this.graph = graph;
         this.rows = rows;
@@ -139,6 +141,21 @@ public final class TailCodes {
     /** Somebody is going to search. */
     void searched() {
         isSearched = true;
+    }
+
+    /** A search reads the codes. */
+    @HotPath
+    void scanned() {
+        if (!wasScanned) {
+            wasScanned = true;
+        }
+    }
+
+    /** Returns whether a search has read the codes since this was asked last. The builder's thread. */
+    public boolean takeScanned() {
+        boolean was = wasScanned;
+        wasScanned = false;
+        return was;
     }
 
     /** 16-byte groups of a code. */

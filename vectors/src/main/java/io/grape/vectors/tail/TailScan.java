@@ -23,8 +23,8 @@ public final class TailScan implements AutoCloseable {
     /** The beam from which on all rows are looked at; a narrower one looks at its share. */
     private static final int BEAM_OF_ALL = 1 << 10;
 
-    /** Rows that are looked at in any case, if there are so many. */
-    private static final int LEAST_SCANNED = 1 << 13;
+    /** A tail so short is looked at as a whole whatever the beam; of one that is four times as long, half at least. */
+    private static final int SHORT_ROWS = 1 << 9;
 
     /** Standard errors of its estimate by which a row must be farther than the distance to be passed over, where all are looked at. */
     private static final float MOST_ERRORS = 2.5f;
@@ -63,6 +63,7 @@ public final class TailScan implements AutoCloseable {
     private float errors;
     private float scale;
     private float shift;
+    private int rowsWanted;
     private int rowsLeft;
 
     private TailCodes.Chunk[] chunks = {};
@@ -107,6 +108,7 @@ public final class TailScan implements AutoCloseable {
     /** Takes over the query of the graph's search, and its beam. Only if it covers any row. */
     @HotPath
     public void prepare(int beam) {
+        codes.scanned();
         float[] query = graph.vector();
         float squared = 0;
         float total = 0;
@@ -119,8 +121,9 @@ public final class TailScan implements AutoCloseable {
         // <q, s> is twice the sum over the components above zero, less the sum of all.
         scale = 2 * steps[0];
         shift = 2 * steps[1] - total;
-        double share = Math.max((double) beam / BEAM_OF_ALL, (double) LEAST_SCANNED / (end - from));
-        rowsLeft = share < 1 ? (int) (share * (end - from)) : Integer.MAX_VALUE;
+        double share = Math.max((double) beam / BEAM_OF_ALL, Math.sqrt((double) SHORT_ROWS / (end - from)));
+        rowsWanted = share < 1 ? (int) (share * (end - from)) : Integer.MAX_VALUE;
+        rowsLeft = rowsWanted;
         errors = MOST_ERRORS + ERRORS_A_HALVING * (float) (Math.log(Math.min(1, share)) / Math.log(2));
         order.begin(requireNonNull(window.centres), query, squared);
         chunk = chunks.length;
@@ -132,6 +135,12 @@ public final class TailScan implements AutoCloseable {
         while (chunk == chunks.length) {
             int cluster = rowsLeft > 0 ? order.next() : CentreOrder.NONE;
             if (cluster == CentreOrder.NONE) {
+                return false;
+            }
+            // One of which most would be beyond the share is left out: the largest are what makes a search slow.
+            int fullChunks = window.clusters[cluster].length - 1;
+            if (fullChunks * TailCodes.Chunk.ROWS / 2 > rowsLeft && rowsLeft < rowsWanted / 2) {
+                rowsLeft = 0;
                 return false;
             }
             chunks = window.clusters[cluster];
