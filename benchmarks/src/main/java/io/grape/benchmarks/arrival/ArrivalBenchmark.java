@@ -17,20 +17,34 @@ import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Searches on a schedule, first while nothing else happens, then while points arrive and one thread links what it can. What is not linked yet
  * is scanned by every search, so the stretch gets harder the longer it lasts; at its end the table says how much that was, and how
  * many of the nearest were found then. Last, the same points are searched when all are linked.
+ *
+ * <p>In rounds, each with a new collection, whose searches are counted together. The system writes changed pages to the disk every half minute, which
+ * stalls searches, and rounds of equal length may all miss that. So all files are forced once for each half minute in which points arrive.
  */
 public final class ArrivalBenchmark {
     private static final long BUDGET_BYTES = 16L << 30;
     private static final int MIN_LINKED = 10_000;
-    private static final long IDLE_NS = 100_000;
+    private static final double SECONDS_A_FORCE = 30;
 
     private final VectorSet set;
     private final Settings settings;
@@ -46,8 +60,29 @@ public final class ArrivalBenchmark {
      * @param beam     of each search
      * @param seconds  of each stretch
      * @param nice     added to the value of the threads that search and write, where the system allows it
+     * @param rounds   at least one
      */
-    public record Settings(int arrivals, int searches, int beam, double seconds, int nice) {}
+    public record Settings(int arrivals, int searches, int beam, double seconds, int nice, int rounds) {
+        /** Whether the files are forced in a round, counted from 0. */
+        boolean forcesIn(int round) {
+            return round % Math.max(1, (int) (SECONDS_A_FORCE / seconds)) == 0;
+        }
+    }
+
+    /** Searches of a stretch, points a second that arrived, and the rows that waited and the recall at its end. */
+    private record Stretch(SearchSchedule.Outcome searches, double arrivals, double tail, double recall) {
+        /** The searches of both, and the worse of each other figure. */
+        Stretch plus(Stretch other) {
+            return new Stretch(
+                    searches.plus(other.searches),
+                    Math.min(arrivals, other.arrivals),
+                    Math.max(tail, other.tail),
+                    Math.min(recall, other.recall));
+        }
+    }
+
+    /** Only the last round waits until all points are linked. */
+    private record Round(int before, int nice, Stretch idle, Stretch busy, Optional<Stretch> linked) {}
 
     private ArrivalBenchmark(
             VectorSet set, Settings settings, VectorCollection collection, PointFeed feed, PrintWriter out) {
@@ -72,18 +107,27 @@ public final class ArrivalBenchmark {
             throw new IllegalArgumentException(set.name() + " has " + set.rows() + " rows, of which " + arriving
                     + " are to arrive: fewer than " + MIN_LINKED + " would be there before; lower --seconds or --rate");
         }
+        List<Round> rounds = new ArrayList<>();
+        do {
+            rounds.add(round(set, directory, settings, set.rows() - arriving, rounds.size(), out));
+        } while (rounds.size() < settings.rounds());
+        return withRows(report(set, settings, directory, rounds.getLast()), settings, rounds);
+    }
+
+    private static Round round(VectorSet set, Path directory, Settings settings, int linked, int round, PrintWriter out)
+            throws IOException {
         Directories.remove(directory);
         VectorShape shape = new VectorShape(set.dimension(), set.angular() ? Metric.COSINE : Metric.EUCLIDEAN);
         try (VectorCollection collection = VectorCollection.open(
                 PointStoreConfig.of(directory, shape, BUDGET_BYTES), IndexConfig.of(set.dimension()))) {
             PointFeed feed = new PointFeed(collection, FloatRows.map(set.baseFile(), set.dimension()), set.dimension());
-            return new ArrivalBenchmark(set, settings, collection, feed, out).run(set.rows() - arriving, directory);
+            return new ArrivalBenchmark(set, settings, collection, feed, out).measure(linked, round);
         } finally {
             Directories.remove(directory);
         }
     }
 
-    private Report run(int linked, Path directory) throws IOException {
+    private Round measure(int linked, int round) throws IOException {
         try (Searcher searcher = collection.newSearcher();
                 Background links = Background.run("links", this::linker)) {
             feed.addThrough(linked);
@@ -100,17 +144,17 @@ public final class ArrivalBenchmark {
             double idleRecall = schedule.recall();
             SearchSchedule.Outcome idle = schedule.run(settings.searches(), settings.seconds());
             int before = feed.added();
-            SearchSchedule.Outcome busy = arrive(schedule, settings.seconds());
+            SearchSchedule.Outcome busy =
+                    settings.forcesIn(round) ? arriveAndForce(schedule) : arrive(schedule, settings.seconds());
             double rate = (feed.added() - before) / settings.seconds();
-            double[] arriving = row(busy, idle, rate, (double) collection.tailRows(), schedule.recall());
-            awaitLinked(links);
-            SearchSchedule.Outcome after = schedule.run(settings.searches(), settings.seconds());
-            Report report =
-                    report(directory, before).fact("nice value of those that search and write", Integer.toString(nice));
-            report.row("idle", row(idle, idle, 0, 0, idleRecall));
-            report.row("points arrive", arriving);
-            report.row("idle, all of them linked", row(after, idle, 0, 0, schedule.recall()));
-            return report;
+            Stretch arriving = new Stretch(busy, rate, (double) collection.tailRows(), schedule.recall());
+            Optional<Stretch> after = Optional.empty();
+            if (round + 1 >= settings.rounds()) {
+                awaitLinked(links);
+                after = Optional.of(
+                        new Stretch(schedule.run(settings.searches(), settings.seconds()), 0, 0, schedule.recall()));
+            }
+            return new Round(before, nice, new Stretch(idle, 0, 0, idleRecall), arriving, after);
         } finally {
             ThreadPriority.reset();
         }
@@ -127,6 +171,36 @@ public final class ArrivalBenchmark {
         }
     }
 
+    private SearchSchedule.Outcome arriveAndForce(SearchSchedule schedule) {
+        CompletableFuture<Void> forced = CompletableFuture.runAsync(
+                this::forceFiles,
+                CompletableFuture.delayedExecutor(
+                        (long) (settings.seconds() * 1_000 / 2),
+                        TimeUnit.MILLISECONDS,
+                        work -> ThreadPriority.ordinary("forces")
+                                .newThread(work)
+                                .start()));
+        SearchSchedule.Outcome outcome = arrive(schedule, settings.seconds());
+        forced.join();
+        return outcome;
+    }
+
+    /** More than a checkpoint does, which leaves the id map to the system. */
+    private void forceFiles() {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(collection.points().directory(), "*-[0-9]*")) {
+            for (Path file : files) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    channel.force(false);
+                } catch (NoSuchFileException e) {
+                    out.println(file + " was replaced before it could be forced");
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void awaitLinked(Background links) {
         while (collection.tailRows() > 0 || collection.stats().graphNodes() == 0) {
             links.check();
@@ -140,29 +214,45 @@ public final class ArrivalBenchmark {
         IndexBuilder builder = new IndexBuilder();
         builder.add(collection);
         builder.onStart();
+        // As in a node. A virtual machine's core that sleeps for less stays busy on its host.
+        IdleStrategy idle =
+                new BackoffIdleStrategy(0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(50));
         while (!ended.isEnded()) {
-            if (builder.doWork() == 0) {
-                LockSupport.parkNanos(IDLE_NS);
-            }
+            idle.idle(builder.doWork());
         }
     }
 
-    private static double[] row(
-            SearchSchedule.Outcome outcome, SearchSchedule.Outcome idle, double arrivals, double tail, double recall) {
+    private static Report withRows(Report report, Settings settings, List<Round> rounds) {
+        Stretch idle = rounds.stream().map(Round::idle).reduce(Stretch::plus).orElseThrow();
+        Stretch busy = rounds.stream().map(Round::busy).reduce(Stretch::plus).orElseThrow();
+        report.row("idle", row(idle, idle));
+        report.row("points arrive", row(busy, idle));
+        report.row("idle, all of them linked", row(rounds.getLast().linked().orElseThrow(), idle));
+        for (int i = 0; rounds.size() > 1 && i < rounds.size(); i++) {
+            Round round = rounds.get(i);
+            report.row(
+                    "points arrive, round " + (i + 1) + (settings.forcesIn(i) ? ", files forced" : ""),
+                    row(round.busy(), round.idle()));
+        }
+        return report;
+    }
+
+    private static double[] row(Stretch stretch, Stretch idle) {
+        SearchSchedule.Outcome outcome = stretch.searches();
         return new double[] {
-            arrivals,
+            stretch.arrivals(),
             outcome.searches(),
             outcome.micros(50),
             outcome.micros(99),
             outcome.micros(99.9),
             outcome.serviceMicros(99),
-            outcome.micros(99) / idle.micros(99),
-            tail,
-            recall
+            outcome.micros(99) / idle.searches().micros(99),
+            stretch.tail(),
+            stretch.recall()
         };
     }
 
-    private Report report(Path directory, int linked) throws IOException {
+    private static Report report(VectorSet set, Settings settings, Path directory, Round last) throws IOException {
         return new Report(
                         "Searches while points arrive: " + set.name(),
                         List.of(
@@ -176,9 +266,11 @@ public final class ArrivalBenchmark {
                                 Column.lower("rows not linked at the end", 0),
                                 Column.higher("recall@10 at the end", 3)))
                 .facts(Machine.describe(directory.toAbsolutePath().getParent()))
-                .fact("vectors", linked + " of " + set.dimension() + " components before any arrive")
+                .fact("vectors", last.before() + " of " + set.dimension() + " components before any arrive")
                 .fact("searches", settings.searches() + " a second from one thread; latency from the intended time")
                 .fact("beam", Integer.toString(settings.beam()))
+                .fact("rounds", Integer.toString(settings.rounds()))
+                .fact("nice value of those that search and write", Integer.toString(last.nice()))
                 .fact("threads", "one searches and never sleeps, one writes, one links");
     }
 }

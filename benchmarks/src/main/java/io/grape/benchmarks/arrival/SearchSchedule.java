@@ -35,6 +35,14 @@ final class SearchSchedule {
      * @param serviceNs of each search, from its beginning
      */
     record Outcome(Histogram latencyNs, Histogram serviceNs) {
+        /** Returns both as one stretch. */
+        Outcome plus(Outcome other) {
+            Outcome both = new Outcome(latencyNs.copy(), serviceNs.copy());
+            both.latencyNs.add(other.latencyNs);
+            both.serviceNs.add(other.serviceNs);
+            return both;
+        }
+
         long searches() {
             return latencyNs.getTotalCount();
         }

@@ -39,6 +39,12 @@ final class ArrivalsCommand implements Callable<Integer> {
     private double seconds;
 
     @Option(
+            names = "--rounds",
+            defaultValue = "6",
+            description = "Whose searches are counted together; a minute each (default: ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(
             names = "--nice",
             defaultValue = "-10",
             description =
@@ -61,8 +67,8 @@ final class ArrivalsCommand implements Callable<Integer> {
                 work,
                 bench.isQuick() ? 30_000 : Integer.MAX_VALUE);
         ArrivalBenchmark.Settings settings = bench.isQuick()
-                ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2, nice)
-                : new ArrivalBenchmark.Settings(rate, searches, beam, seconds, nice);
+                ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2, nice, 1)
+                : new ArrivalBenchmark.Settings(rate, searches, beam, seconds, nice, rounds);
         bench.finish(ArrivalBenchmark.run(prepared, work.resolve("arrivals"), settings, bench.writer()), "arrivals");
         return 0;
     }

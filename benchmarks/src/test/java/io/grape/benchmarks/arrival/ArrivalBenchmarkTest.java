@@ -20,20 +20,20 @@ final class ArrivalBenchmarkTest {
     private Path directory;
 
     @Test
-    void searchesAreCountedWhilePointsArrive() throws IOException {
-        Report report = run(new ArrivalBenchmark.Settings(2_000, 200, 32, 0.5, 0));
+    void searchesOfAllRoundsAreCountedTogether() throws IOException {
+        Report report = run(new ArrivalBenchmark.Settings(2_000, 200, 32, 0.5, 0, 2));
 
         StringWriter table = new StringWriter();
         report.print(new PrintWriter(table, true));
         assertThat(table.toString())
-                .containsPattern("\\| idle \\| 0 \\| 100 \\|")
-                .containsPattern("\\| points arrive \\| [1-9][\\d,]* \\| 100 \\|.* (0\\.9\\d\\d|1\\.000) \\|\\R")
-                .contains("| idle, all of them linked | 0 | 100 |");
+                .containsPattern("\\| idle \\| 0 \\| 200 \\|")
+                .containsPattern("\\| points arrive \\| [1-9][\\d,]* \\| 200 \\|.* (0\\.9\\d\\d|1\\.000) \\|\\R")
+                .contains("| idle, all of them linked | 0 | 100 |", "round 1, files forced |", "round 2 |");
     }
 
     @Test
     void whatWouldLeaveNothingToSearchIsRefused() {
-        assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5, 0)))
+        assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5, 0, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("lower --seconds or --rate");
     }
