@@ -37,6 +37,7 @@ final class AeronMember {
     private AeronMember() {}
 
     public static void main(String[] arguments) {
+        MemberPriority.raise();
         int member = Integer.parseInt(arguments[0]);
         int basePort = Integer.parseInt(arguments[1]);
         Path directory = Path.of(arguments[2]);

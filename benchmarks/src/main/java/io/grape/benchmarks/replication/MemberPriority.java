@@ -1,0 +1,16 @@
+package io.grape.benchmarks.replication;
+
+import io.grape.vectors.priority.ThreadPriority;
+
+/** Gives the members of peers what our nodes take for themselves where the system allows it (decision 74), so that like is compared with like. */
+final class MemberPriority {
+    private static final int FIRST = -10;
+
+    private MemberPriority() {}
+
+    /** Lets the calling thread, all that it starts, and the JVM's first compiler go before others. */
+    static void raise() {
+        ThreadPriority.add(FIRST);
+        ThreadPriority.setOf("C1 CompilerThre", FIRST);
+    }
+}
