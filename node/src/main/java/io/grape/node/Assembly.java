@@ -73,7 +73,6 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
@@ -91,7 +90,6 @@ final class Assembly {
     private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
     private static final int INBOUND_SLOTS = 4096;
     private static final int INBOUND_ARENA_BYTES = 16 << 20;
-    private static final int UPKEEP_PAUSE_MS = 20;
     private static final int QUERY_RING_BYTES = 4 << 20;
 
     private final NodeConfig config;
@@ -196,12 +194,12 @@ final class Assembly {
                 .agent(replicas.requests(replies(registry)), HandoffLimits.DEFAULT, link);
         link.chunksGoTo(ingress::onChunk);
         ProgressTimer progress = instruments.progress(views(parts, table), groups::serves);
-        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport);
+        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, isForced());
         waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
         waiting.appliesOf(table);
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index()));
-        run(upkeep.agent(), new SleepingMillisIdleStrategy(UPKEEP_PAUSE_MS));
+        run(upkeep.agent(), NodeThreads.upkeep(upkeep.agent()::isWalking));
         run(force, waiting.force());
         run(applySide(parts, table, clock), waiting.apply());
         QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
@@ -225,13 +223,10 @@ final class Assembly {
     }
 
     private static Agent compaction(List<GroupParts> parts, NanoClock clock) {
-        return Rounds.ofGroups(
-                "compaction",
-                parts.stream()
-                        .map(part -> part.checkpoints().pipelineSide(part.raft()))
-                        .toList(),
-                slot -> false,
-                clock);
+        List<Agent> agents = parts.stream()
+                .map(part -> part.checkpoints().pipelineSide(part.raft()))
+                .toList();
+        return Rounds.ofGroups("compaction", agents, slot -> false, () -> 0, clock);
     }
 
     /**
@@ -352,7 +347,7 @@ final class Assembly {
         for (int slot = 0; slot < parts.size(); slot++) {
             agents.add(parts.get(slot).applySide(table.at(slot)));
         }
-        return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), clock);
+        return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table::publications, clock);
     }
 
     private GroupCheckpoints openCheckpoints(GroupCheckpoints.Setup setup) {

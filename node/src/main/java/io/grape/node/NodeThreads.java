@@ -10,6 +10,7 @@ import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.priority.ThreadPriority;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -41,6 +42,9 @@ final class NodeThreads {
     /** What is due by time is due in tens of milliseconds at the soonest. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Of a thread that has nothing to do by the time but to notice that it should end. */
+    private static final long LONG_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long INDEX_REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
@@ -63,7 +67,8 @@ final class NodeThreads {
     private final WakeableIdle apply;
     private final WakeableIdle query;
 
-    NodeThreads(IdleMode mode, NodeTransport transport) {
+    /** @param forcesAtOnce whether the force thread is woken for all that is written; otherwise it goes by the time */
+    NodeThreads(IdleMode mode, NodeTransport transport, boolean forcesAtOnce) {
         this.pipeline = transport.pollerIdle(mode);
         this.force = new WakeableIdle(mode, WakeableIdle.WOKEN_NS);
         this.apply = new WakeableIdle(mode, WakeableIdle.WOKEN_NS);
@@ -77,9 +82,9 @@ final class NodeThreads {
         long restNs = transport.driverIdle().isWokenBySockets() ? REST_NS : REST_UNWOKEN_NS;
         transport.driverIdle().restsFor(restNs);
         pipeline.restsFor(restNs);
-        force.restsFor(REST_NS);
+        force.restsFor(forcesAtOnce ? LONG_REST_NS : REST_NS);
         apply.restsFor(REST_NS);
-        query.restsFor(REST_NS);
+        query.restsFor(LONG_REST_NS);
     }
 
     /** Has the first compiler go with the threads that clients wait for: without it they would keep a core busy with code that is not compiled. */
@@ -111,6 +116,24 @@ final class NodeThreads {
     /** How the thread that links points waits: nobody wakes it, and searches find what is not linked. */
     static IdleStrategy index() {
         return new BackoffIdleStrategy(0, 0, REST_UNWOKEN_NS, INDEX_REST_NS);
+    }
+
+    /** How the upkeep thread waits: after every turn, and longer while no rows are walked through. */
+    static IdleStrategy upkeep(BooleanSupplier isWalking) {
+        return new IdleStrategy() {
+            @Override
+            public void idle(int workCount) {
+                idle();
+            }
+
+            @Override
+            public void idle() {
+                LockSupport.parkNanos(isWalking.getAsBoolean() ? REST_NS : LONG_REST_NS);
+            }
+
+            @Override
+            public void reset() {}
+        };
     }
 
     IdleStrategy pipeline() {

@@ -3,6 +3,7 @@ package io.grape.node;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NanoClock;
@@ -25,15 +26,19 @@ final class Rounds implements Agent {
     private final CompositeAgent all;
     private final Agent[] agents;
     private final IntPredicate isUrgent;
+    private final LongSupplier changes;
     private final NanoClock clock;
+    private boolean mayBeUrgent = true;
+    private long seenChanges;
     private int next;
     private long lookedNs;
 
-    private Rounds(String name, Agent[] agents, IntPredicate isUrgent, NanoClock clock) {
+    private Rounds(String name, Agent[] agents, IntPredicate isUrgent, LongSupplier changes, NanoClock clock) {
         this.name = name;
         this.all = new CompositeAgent(agents);
         this.agents = agents;
         this.isUrgent = isUrgent;
+        this.changes = changes;
         this.clock = clock;
         this.lookedNs = clock.nanoTime() - PAUSE_NS;
     }
@@ -43,11 +48,13 @@ final class Rounds implements Agent {
      *
      * @param name     of the thread, if it is the only agent there
      * @param agents   by slot of their groups
-     * @param isUrgent asked of each slot every time, so it must cost next to nothing
+     * @param isUrgent asked of each slot while any is, so it must cost next to nothing
+     * @param changes  a number that changes after a slot has become urgent, unless its own agent made it so
      * @param clock    monotonic
      */
-    static Rounds ofGroups(String name, List<Agent> agents, IntPredicate isUrgent, NanoClock clock) {
-        return new Rounds(name, agents.toArray(Agent[]::new), isUrgent, clock);
+    static Rounds ofGroups(
+            String name, List<Agent> agents, IntPredicate isUrgent, LongSupplier changes, NanoClock clock) {
+        return new Rounds(name, agents.toArray(Agent[]::new), isUrgent, changes, clock);
     }
 
     @Override
@@ -60,11 +67,7 @@ final class Rounds implements Agent {
         int work = 0;
         boolean areFew = agents.length <= FEW;
         if (!areFew) {
-            for (int slot = 0; slot < agents.length; slot++) {
-                if (isUrgent.test(slot)) {
-                    work += agents[slot].doWork();
-                }
-            }
+            work += doUrgentWork();
             long nowNs = clock.nanoTime();
             if (nowNs - lookedNs < PAUSE_NS) {
                 return work;
@@ -73,9 +76,31 @@ final class Rounds implements Agent {
         }
         int count = areFew ? agents.length : A_TURN;
         for (int i = 0; i < count; i++) {
-            work += agents[next].doWork();
+            work += turn(next);
             next = next + 1 == agents.length ? 0 : next + 1;
         }
+        return work;
+    }
+
+    private int doUrgentWork() throws Exception {
+        long changed = changes.getAsLong();
+        if (!mayBeUrgent && changed == seenChanges) {
+            return 0;
+        }
+        seenChanges = changed;
+        mayBeUrgent = false;
+        int work = 0;
+        for (int slot = 0; slot < agents.length; slot++) {
+            if (isUrgent.test(slot)) {
+                work += turn(slot);
+            }
+        }
+        return work;
+    }
+
+    private int turn(int slot) throws Exception {
+        int work = agents[slot].doWork();
+        mayBeUrgent = mayBeUrgent || isUrgent.test(slot);
         return work;
     }
 

@@ -12,6 +12,8 @@ class RoundsTest {
     private final List<Counting> agents = new ArrayList<>();
     private final BitSet urgent = new BitSet();
     private long nowNs;
+    private long changes;
+    private int asked;
 
     private static final class Counting implements Agent {
         private int turns;
@@ -44,7 +46,12 @@ class RoundsTest {
         for (int i = 0; i < count; i++) {
             agents.add(new Counting());
         }
-        return Rounds.ofGroups("many", List.copyOf(agents), urgent::get, () -> nowNs += 1_000_000);
+        return Rounds.ofGroups("many", List.copyOf(agents), this::isUrgent, () -> changes, () -> nowNs += 1_000_000);
+    }
+
+    private boolean isUrgent(int slot) {
+        asked++;
+        return urgent.get(slot);
     }
 
     @Test
@@ -70,6 +77,21 @@ class RoundsTest {
         rounds.doWork();
         assertThat(agents.subList(0, 39)).allMatch(agent -> agent.turns == 1);
         assertThat(agents.get(39).turns).isEqualTo(11);
+    }
+
+    @Test
+    void groupsThatRestAreNotAskedAgainUntilSomethingChanges() throws Exception {
+        Rounds rounds = of(1_000);
+        rounds.doWork();
+        asked = 0;
+
+        rounds.doWork();
+        assertThat(asked).isLessThan(10);
+
+        urgent.set(999);
+        changes++;
+        rounds.doWork();
+        assertThat(agents.get(999).turns).isOne();
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What shards work on all nodes: every node tells the leader of group 0 what changed of its own, and that one adds it up.
@@ -44,6 +45,10 @@ public final class ClusterLoads {
     private final ShardLoadsEncoder encoder = new ShardLoadsEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ShardLoadsDecoder decoder = new ShardLoadsDecoder();
+    /** The last sample of which there was nothing to tell. */
+    private ShardLoad @Nullable [] withoutNews;
+
+    private long withoutNewsNs;
     private int toldTo = NOBODY;
     private int next;
     private long tellNs;
@@ -79,15 +84,20 @@ public final class ClusterLoads {
         int to = leader.getAsInt();
         if (to != toldTo) {
             toldTo = to;
+            withoutNews = null;
             ShardLoad[] nothing = LoadSampler.nothing(told.length);
             System.arraycopy(nothing, 0, told, 0, told.length);
         }
         return to < 0 || to == nodeId ? 0 : tell(peers, to, now);
     }
 
+    @SuppressWarnings("ReferenceEquality") // each sample is a new array, and is never changed
     private int tell(PeerSender peers, int to, long now) {
         news.clear();
         ShardLoad[] mine = own.get();
+        if (mine == withoutNews && now - withoutNewsNs < AGAIN_NS / 10) {
+            return 0;
+        }
         int looked = 0;
         while (looked < mine.length && news.size() < MOST_SHARDS) {
             ShardLoad load = mine[next];
@@ -99,7 +109,12 @@ public final class ClusterLoads {
             next = (next + 1) % mine.length;
             looked++;
         }
-        if (news.isEmpty() || !peers.send(to, buffer, 0, encode(news))) {
+        if (news.isEmpty()) {
+            withoutNews = mine;
+            withoutNewsNs = now;
+            return 0;
+        }
+        if (!peers.send(to, buffer, 0, encode(news))) {
             return 0;
         }
         for (ShardLoad load : news) {

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class PeerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** While all are heard it is asked so seldom who should be, which takes a look at every group. */
+    private static final long ASK_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private final Supplier<Set<Integer>> speakers;
@@ -35,6 +38,7 @@ public final class PeerWatch {
     private final Set<Integer> watched = new HashSet<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private long lookedNs;
+    private long askedNs;
     private volatile Set<Integer> suspected = Set.of();
 
     /**
@@ -46,6 +50,7 @@ public final class PeerWatch {
         this.speakers = speakers;
         this.detector = new FailureDetector(config, nowNs);
         this.lookedNs = nowNs;
+        this.askedNs = nowNs - ASK_NS;
     }
 
     /** A node that watches nobody. */
@@ -76,11 +81,16 @@ public final class PeerWatch {
         }
         lookedNs = nowNs;
         look(nowNs);
-        return 1;
+        // Nothing follows from it that another turn of the pipeline would do.
+        return 0;
     }
 
     private void look(long nowNs) {
         detector.tick(nowNs);
+        if (nowNs - askedNs < ASK_NS && suspected.isEmpty() && areAllHeard(nowNs)) {
+            return;
+        }
+        askedNs = nowNs;
         Set<Integer> expected = speakers.get();
         for (int nodeId : expected) {
             if (watched.add(nodeId)) {
@@ -104,6 +114,15 @@ public final class PeerWatch {
             LOG.info("suspected nodes={} before={}", silent, suspected);
             suspected = Set.copyOf(silent);
         }
+    }
+
+    private boolean areAllHeard(long nowNs) {
+        for (int nodeId : watched) {
+            if (detector.isSuspected(nodeId, nowNs)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the nodes that should be heard and are not. Any thread. */

@@ -74,6 +74,11 @@ public final class UpkeepAgent implements Agent {
         return 0;
     }
 
+    /** Whether rows are being counted or compared. Its own thread. */
+    public boolean isWalking() {
+        return isWalking;
+    }
+
     private void walk(long nowNs) {
         isWalking = sampler.count(ROWS_A_TURN, nowNs);
         for (GroupDigests group : digests) {

@@ -66,6 +66,19 @@ class PeerWatchTest {
     }
 
     @Test
+    void aNodeThatHasBegunToLeadIsWatchedAndOneThatHasCeasedIsNeverAccused() {
+        pass(32, 1, 2);
+        speakers.remove(2);
+        for (int step = 0; step < 20; step++) {
+            pass(1, 1);
+            assertThat(watch.suspected()).isEmpty();
+        }
+        speakers.add(3);
+        pass(40, 1);
+        assertThat(watch.suspected()).containsExactly(3);
+    }
+
+    @Test
     void otherFramesSayNothing() {
         new StatusEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

@@ -20,7 +20,7 @@ public final class GroupTable {
     private final GroupSlot[] slots;
     private final Int2IntHashMap slotByGroupId;
     private final ReadySlots ready;
-    private long publications;
+    private final Sequence publications = new Sequence(0);
 
     private GroupTable(GroupSlot[] slots, Int2IntHashMap slotByGroupId) {
         this.slots = slots;
@@ -107,17 +107,17 @@ public final class GroupTable {
         return ready;
     }
 
-    /** Returns how often there was something new to apply. The pipeline's thread. */
+    /** Returns how often there was something new to apply. Any thread, which then sees that too. */
     @HotPath
     public long publications() {
-        return publications;
+        return publications.get();
     }
 
     /** Publishes how far a group is, and tells the apply agent if there is more for it. */
     @HotPath
     void publish(int slot) {
         if (slots[slot].publish()) {
-            publications++;
+            publications.set(publications.get() + 1);
             ready.add(slot);
         }
     }
