@@ -92,7 +92,7 @@ final class JraftContender implements Contender {
                 Path home = directory.resolve("member-" + endpoints.indexOf(endpoint));
                 contender.members.add(ChildJvm.start(
                         MEMBER,
-                        theirs(),
+                        clientClassPath(),
                         options,
                         home.resolve("member.log"),
                         List.of(endpoint, contender.endpoints, home.toString(), Boolean.toString(sync))));
