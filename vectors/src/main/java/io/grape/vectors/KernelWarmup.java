@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
 
 /**
  * Has the kernels compiled before the first search needs them.
@@ -48,11 +47,6 @@ final class KernelWarmup {
     private static final int ROWS = 8;
     private static final int BLOCKS = 2;
     private static final int DIMENSION = 100;
-    /** Rows of which a kernel scores in another loop, and one call of how many has them. */
-    private static final int LONG_DIMENSION = 256;
-
-    private static final int LONG_CALLS = 16;
-
     private static final int CENTRES = 128;
     private static final int NODES = 4;
     private static final int LINKS = 32;
@@ -70,19 +64,14 @@ final class KernelWarmup {
     static void run(Path directory) {
         DistanceKernel kernel = Kernels.chosen();
         int stride = DistanceKernel.strideBytes(DIMENSION);
-        int longStride = DistanceKernel.strideBytes(LONG_DIMENSION);
-        // What no call has reached is left out of the compiled code, and the first search that gets there has it thrown
-        // away.
-        int[] calls = new int[1];
-        IntSupplier strides = () -> ++calls[0] % LONG_CALLS == 0 ? longStride : stride;
         Path file = directory.resolve("rows");
         try (Arena arena = Arena.ofShared();
-                MappedFile rows = MappedFile.create(file, (long) ROWS * longStride)) {
+                MappedFile rows = MappedFile.create(file, (long) ROWS * stride)) {
             rows.zeroFill(0, rows.bytes());
-            MemorySegment query = arena.allocate(longStride, DistanceKernel.ROW_ALIGNMENT_BYTES);
+            MemorySegment query = arena.allocate(stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
             float[] scores = new float[ROWS];
-            untilCompiled(() -> kernel.squaredDistance(query, rows.memory(), 0, strides.getAsInt(), ROWS, scores));
-            untilCompiled(() -> kernel.dot(query, rows.memory(), 0, strides.getAsInt(), ROWS, scores));
+            untilCompiled(() -> kernel.squaredDistance(query, rows.memory(), 0, stride, ROWS, scores));
+            untilCompiled(() -> kernel.dot(query, rows.memory(), 0, stride, ROWS, scores));
             // The sums are kept, so that none of it is left out.
             untilCompiled(() -> scores[0] += kernel.dot(query, rows.memory(), 0, stride)
                     + kernel.squaredDistance(query, rows.memory(), 0, stride));

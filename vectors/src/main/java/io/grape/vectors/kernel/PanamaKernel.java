@@ -9,19 +9,14 @@ import jdk.incubator.vector.VectorSpecies;
 /**
  * Kernels on {@code jdk.incubator.vector} at the machine's preferred width (128, 256 or 512 bits).
  *
- * <p>One accumulator for each of four short rows: four independent chains hide the latency of the fused multiply-add, and the
- * query is loaded once for the four. Lanes are added in a fixed order, so a score does not depend on compilation. Each distance has a loop of its own, so that no call site sees two shapes.
+ * <p>One accumulator for each of four rows: four independent chains hide the latency of the fused multiply-add, and the
+ * query is loaded once for the four. They are one of each quarter of the rows: the processor reads ahead in four long streams, which it does not in four
+ * neighbours. Lanes are added in a fixed order, so a score does not depend on compilation. Each distance has a loop of its own, so that no call site sees two shapes.
  */
 final class PanamaKernel implements DistanceKernel {
     private static final VectorSpecies<Float> SPECIES = LaneSum.SPECIES;
     private static final int STEP = SPECIES.vectorByteSize();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-
-    /**
-     * Rows of so many bytes are scored one after another, in the order in which they lie in memory: four at once are four streams, and
-     * took up to twice as long at 384 components. Of shorter rows four overlap their horizontal sums.
-     */
-    private static final int LONG_ROW_BYTES = 1024;
 
     /** Width in bits, for the log. */
     static int bits() {
@@ -32,17 +27,13 @@ final class PanamaKernel implements DistanceKernel {
     @Override
     public void dot(
             MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out) {
-        if (strideBytes >= LONG_ROW_BYTES) {
-            for (int row = 0; row < rowCount; row++) {
-                out[row] = dot(query, rows, rowsOffset + (long) row * strideBytes, strideBytes);
-            }
-            return;
-        }
-        for (int row = 0; row < rowCount; row += ROWS_AT_A_TIME) {
+        int quarter = rowCount / ROWS_AT_A_TIME;
+        long apart = (long) quarter * strideBytes;
+        for (int row = 0; row < quarter; row++) {
             long row0 = rowsOffset + (long) row * strideBytes;
-            long row1 = row0 + strideBytes;
-            long row2 = row1 + strideBytes;
-            long row3 = row2 + strideBytes;
+            long row1 = row0 + apart;
+            long row2 = row1 + apart;
+            long row3 = row2 + apart;
             FloatVector sum0 = FloatVector.zero(SPECIES);
             FloatVector sum1 = FloatVector.zero(SPECIES);
             FloatVector sum2 = FloatVector.zero(SPECIES);
@@ -59,9 +50,9 @@ final class PanamaKernel implements DistanceKernel {
                         .fma(q, sum3);
             }
             out[row] = LaneSum.of(sum0);
-            out[row + 1] = LaneSum.of(sum1);
-            out[row + 2] = LaneSum.of(sum2);
-            out[row + 3] = LaneSum.of(sum3);
+            out[row + quarter] = LaneSum.of(sum1);
+            out[row + 2 * quarter] = LaneSum.of(sum2);
+            out[row + 3 * quarter] = LaneSum.of(sum3);
         }
     }
 
@@ -69,17 +60,13 @@ final class PanamaKernel implements DistanceKernel {
     @Override
     public void squaredDistance(
             MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out) {
-        if (strideBytes >= LONG_ROW_BYTES) {
-            for (int row = 0; row < rowCount; row++) {
-                out[row] = squaredDistance(query, rows, rowsOffset + (long) row * strideBytes, strideBytes);
-            }
-            return;
-        }
-        for (int row = 0; row < rowCount; row += ROWS_AT_A_TIME) {
+        int quarter = rowCount / ROWS_AT_A_TIME;
+        long apart = (long) quarter * strideBytes;
+        for (int row = 0; row < quarter; row++) {
             long row0 = rowsOffset + (long) row * strideBytes;
-            long row1 = row0 + strideBytes;
-            long row2 = row1 + strideBytes;
-            long row3 = row2 + strideBytes;
+            long row1 = row0 + apart;
+            long row2 = row1 + apart;
+            long row3 = row2 + apart;
             FloatVector sum0 = FloatVector.zero(SPECIES);
             FloatVector sum1 = FloatVector.zero(SPECIES);
             FloatVector sum2 = FloatVector.zero(SPECIES);
@@ -100,9 +87,9 @@ final class PanamaKernel implements DistanceKernel {
                 sum3 = d3.fma(d3, sum3);
             }
             out[row] = LaneSum.of(sum0);
-            out[row + 1] = LaneSum.of(sum1);
-            out[row + 2] = LaneSum.of(sum2);
-            out[row + 3] = LaneSum.of(sum3);
+            out[row + quarter] = LaneSum.of(sum1);
+            out[row + 2 * quarter] = LaneSum.of(sum2);
+            out[row + 3 * quarter] = LaneSum.of(sum3);
         }
     }
 
