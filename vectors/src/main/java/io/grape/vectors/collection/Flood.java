@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Notices that a collection is searched while rows arrive faster than a core could link them, and then gives linking a quarter of its thread's
- * time.
+ * time at most.
  *
- * <p>The tail grows nearly as fast either way. But a core that is never idle sends whoever wakes up, the writer or the system with pages for the disk,
+ * <p>The tail grows either way. But a core that is never idle sends whoever wakes up, the writer or the system with pages for the disk,
  * to the core that searches. Linking has all of the time again a moment after the rows have slowed down or the searches have ended. Thread: the
  * builder's. Times are nanoseconds of a monotonic clock.
  */

@@ -25,6 +25,9 @@ public final class Segment implements AutoCloseable {
     private static final VarHandle ROWS;
     private static final ValueLayout.OfInt ANY = ValueLayout.JAVA_INT_UNALIGNED;
     private static final int WRITE_AHEAD_BYTES = 1 << 20;
+    /** Within the page that the first vectors share with other columns, which cannot be a huge one: a node may have a thousand small stores. */
+    private static final int FIRST_AHEAD_BYTES = 1 << 17;
+
     private static final int LINE_BYTES = 64;
 
     static {
@@ -173,7 +176,9 @@ public final class Segment implements AutoCloseable {
         // A kernel reads a few rows beyond the last, and what is read before it is written gets small pages.
         long to = vectorOffset(Math.min(layout.rowCapacity(), endRow + SegmentLayout.ROW_MULTIPLE));
         if (to > preparedVectors) {
-            preparedVectors = file.zeroFillAhead(preparedVectors, to, layout.fileBytes());
+            boolean isFirstPage = (to - 1) / MappedFile.HUGE_PAGE_BYTES == vectorOffset / MappedFile.HUGE_PAGE_BYTES;
+            long limit = isFirstPage ? Math.min(to + FIRST_AHEAD_BYTES, layout.fileBytes()) : layout.fileBytes();
+            preparedVectors = file.zeroFillAhead(preparedVectors, to, limit);
         }
     }
 

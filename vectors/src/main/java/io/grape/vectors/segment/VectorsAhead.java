@@ -6,8 +6,8 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
- * Vectors of a batch that are in the file before their rows are filled: written in a few large pieces, which takes a tenth of the time of
- * zeros and a store into the mapping for each.
+ * Vectors of a batch that are in the file before their rows are filled: written in a few large pieces, which spares the page
+ * faults of a store into the mapping for each.
  *
  * <p>Each upsert asks once, so one that failed leaves row and count apart, and those behind it store their vectors themselves. Writer
  * only. Allocates nothing once there was a batch of the usual size.

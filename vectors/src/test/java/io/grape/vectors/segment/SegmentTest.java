@@ -18,12 +18,21 @@ class SegmentTest {
     private Path directory;
 
     @Test
-    void aHugePageIsWrittenAsAWholeBeforeAKernelCanReadIntoIt() {
+    void aSmallStoreTakesLittleOfTheDisk() {
         try (Segment segment = fullOfOnes()) {
             segment.prepareRow(0);
-            assertZerosEndAt(segment, HUGE);
 
-            for (int row = 1; segment.vectorOffset(row + 3) < HUGE; row++) {
+            assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(1) - 1))
+                    .isZero();
+            assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(500)))
+                    .isOne();
+        }
+    }
+
+    @Test
+    void aHugePageIsWrittenAsAWholeBeforeAKernelCanReadIntoIt() {
+        try (Segment segment = fullOfOnes()) {
+            for (int row = 0; segment.vectorOffset(row + 3) < HUGE; row++) {
                 segment.prepareRow(row);
             }
             assertZerosEndAt(segment, 2 * HUGE);
@@ -33,9 +42,9 @@ class SegmentTest {
     @Test
     void vectorsOfABatchLieInHugePagesToo() {
         try (Segment segment = fullOfOnes()) {
-            segment.writeVectors(0, ByteBuffer.allocate(10 * STRIDE));
+            segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
 
-            assertZerosEndAt(segment, HUGE);
+            assertZerosEndAt(segment, 2 * HUGE);
         }
     }
 
