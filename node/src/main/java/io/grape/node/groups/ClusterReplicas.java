@@ -12,6 +12,7 @@ import io.grape.shards.replicas.ReplicaTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -138,21 +139,28 @@ final class ClusterReplicas {
     }
 
     private ShardTable withGroups(ShardTable shards) {
-        List<ShardGroup> groups = new ArrayList<>();
-        for (ShardGroup group : shards.groups()) {
-            if (record.of(group.groupId()) == null) {
+        List<ShardGroup> before = shards.groups();
+        List<ShardGroup> groups = new ArrayList<>(before.size());
+        for (ShardGroup group : before) {
+            if (view.of(group.groupId()) == null) {
                 groups.add(group);
             }
         }
-        for (GroupReplicas group : record.groups()) {
+        for (GroupReplicas group : view.groups()) {
             if (group.phase().isInTable()) {
-                groups.add(new ShardGroup(
-                        group.groupId(),
-                        shards.leaderOf(group.groupId()),
-                        group.isReported() ? group.voters() : group.wanted()));
+                // A command is about one group, and there may be a thousand others.
+                ShardGroup known = groups.size() < before.size() ? before.get(groups.size()) : null;
+                List<Integer> members = group.isReported() ? group.voters() : group.wanted();
+                if (known != null
+                        && known.groupId() == group.groupId()
+                        && known.members().equals(members)) {
+                    groups.add(known);
+                } else {
+                    groups.add(new ShardGroup(group.groupId(), shards.leaderOf(group.groupId()), members));
+                }
             }
         }
-        ShardTable changed = shards.withGroups(groups);
-        return changed.groups().equals(shards.groups()) ? shards : changed;
+        groups.sort(Comparator.comparingInt(ShardGroup::groupId));
+        return groups.equals(before) ? shards : shards.withGroups(groups);
     }
 }

@@ -397,8 +397,9 @@ public final class OwnedShards implements GroupCommands {
         Map<ShardViews, ShardViews> alike = new HashMap<>();
         ShardViews last = null;
         for (int shard = 0; shard < shardCount(); shard++) {
-            ShardViews view = shards.views(shard);
-            last = view.equals(last) ? last : alike.computeIfAbsent(view, first -> first);
+            if (last == null || !shards.restAlike(shard - 1, shard)) {
+                last = alike.computeIfAbsent(shards.views(shard), first -> first);
+            }
             views.set(shard, last);
         }
         publishAnswered();

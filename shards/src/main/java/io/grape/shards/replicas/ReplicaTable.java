@@ -311,7 +311,9 @@ public final class ReplicaTable {
 
         Out putNodes(List<Integer> nodes) {
             putInt(nodes.size());
-            nodes.forEach(this::putInt);
+            for (int i = 0; i < nodes.size(); i++) {
+                putInt(nodes.get(i));
+            }
             return this;
         }
 

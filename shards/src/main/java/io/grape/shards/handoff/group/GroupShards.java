@@ -100,6 +100,16 @@ public final class GroupShards {
         return !sources.isEmpty();
     }
 
+    /** Returns whether two shards are on no way and have equal {@link #views}, without making these. */
+    public boolean restAlike(int one, int other) {
+        return owned[one] == owned[other] && closedThrough[one] == closedThrough[other] && rests(one) && rests(other);
+    }
+
+    private boolean rests(int shard) {
+        return (sources.isEmpty() || !sources.containsKey(shard))
+                && (destinations.isEmpty() || !destinations.containsKey(shard));
+    }
+
     /** Returns what a coordinator needs to know of the shard as a source. */
     public SourceView source(int shard) {
         SourceShard source = sources.get(shard);
