@@ -95,6 +95,10 @@ final class MoveActor {
         armed.add(fault);
     }
 
+    boolean isArmed(Fault fault) {
+        return armed.contains(fault);
+    }
+
     void disarm() {
         armed.clear();
         due.clear();
@@ -128,10 +132,7 @@ final class MoveActor {
             return;
         }
         for (int node : victims(fault, event)) {
-            if (cluster.node(node).isUp()) {
-                cluster.crash(node, fault.power() == 1);
-                cluster.startAgainAfter(node, fault.downMs() * MS);
-            }
+            cluster.strike(node, fault.power() == 1, fault.downMs() * MS);
         }
     }
 
@@ -149,6 +150,13 @@ final class MoveActor {
     private List<Integer> leader(int groupId) {
         SimNode leader = cluster.leader(groupId);
         return leader == null ? List.of() : List.of(leader.nodeId());
+    }
+
+    /** Returns whether group 0's leader knows that a shard is on its way. */
+    boolean isMoving(int shard) {
+        SimNode leader = cluster.leader(HostedGroups.METADATA);
+        MigrationTable.Entry last = leader == null ? null : last(leader, shard);
+        return last != null && !last.isFinished();
     }
 
     /** Returns whether group 0's leader knows of no hand-off that is going on. */

@@ -90,9 +90,18 @@ final class PlacementActor {
         }
     }
 
+    boolean isArmed(Fault fault) {
+        return armed.contains(fault);
+    }
+
     void disarm() {
         armed.clear();
         due.clear();
+    }
+
+    /** Returns whether group 0 has yet to take up a move of a replica. */
+    boolean isRelocating() {
+        return wishes.stream().anyMatch(Relocation.class::isInstance);
     }
 
     /** Asks for what is not done yet. */
@@ -284,10 +293,7 @@ final class PlacementActor {
     private void strike(AtReplicaStep fault, ReplicaEvent event) {
         struck++;
         for (int node : victims(fault, event)) {
-            if (cluster.node(node).isUp()) {
-                cluster.crash(node, fault.power() == 1);
-                cluster.startAgainAfter(node, fault.downMs() * MS);
-            }
+            cluster.strike(node, fault.power() == 1, fault.downMs() * MS);
         }
     }
 

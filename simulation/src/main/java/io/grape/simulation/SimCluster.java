@@ -7,7 +7,6 @@ import io.grape.simulation.check.ClusterChecker;
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.FaultScript;
-import io.grape.simulation.fault.TimedFault;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 import io.grape.simulation.node.NodeSettings;
 import io.grape.simulation.node.ReplicaTracer;
@@ -32,6 +31,10 @@ final class SimCluster {
     private static final long MS = 1_000_000;
     private static final long MIN_STEP_NS = 200_000;
     private static final long MAX_STEP_NS = 800_000;
+
+    /** Steps are longer with more groups than these, each of which is checked after each turn. */
+    private static final int GROUPS_A_STEP = 256;
+
     private static final long SUPERVISOR_NS = 100 * MS;
     private static final long MEMBERS_NS = 50 * MS;
     private static final long MOVES_STREAM = 0x6D6F_7665_7321L;
@@ -57,6 +60,7 @@ final class SimCluster {
     private long membersAtNs;
     private long steps;
     private long starts;
+    private long victims;
 
     /**
      * @param seed     all chance comes from it
@@ -158,9 +162,29 @@ final class SimCluster {
         return nodes.stream().map(SimNode::nodeId).toList();
     }
 
-    /** Lets a node that is down be started by whoever supervises it. */
-    void startAgainAfter(int nodeId, long pauseNs) {
-        supervisorAtNs[nodeId] = clock.nanoTime() + pauseNs;
+    /** Ends a node's process at a step of a move, if one runs, and lets it be started by whoever supervises it. */
+    void strike(int nodeId, boolean power, long pauseNs) {
+        if (nodes.get(nodeId).isUp()) {
+            victims++;
+            crash(nodeId, power);
+            supervisorAtNs[nodeId] = clock.nanoTime() + pauseNs;
+        }
+    }
+
+    /** Returns how many processes were ended at a step of a move. */
+    long victims() {
+        return victims;
+    }
+
+    /** Returns whether a process runs on every machine that is there. */
+    boolean areAllUp() {
+        return nodes.stream().allMatch(node -> node.isUp() || isAbsent[node.nodeId()]);
+    }
+
+    /** Lets something happen now. */
+    void act(Fault fault) {
+        trace.add(() -> "fault " + fault);
+        actor.act(fault);
     }
 
     /** Starts every node. */
@@ -255,11 +279,10 @@ final class SimCluster {
 
     /** Does one step. */
     void step() {
-        clock.advance(MIN_STEP_NS + random.nextLong(MAX_STEP_NS - MIN_STEP_NS));
+        long stepNs = MIN_STEP_NS + random.nextLong(MAX_STEP_NS - MIN_STEP_NS);
+        clock.advance(stepNs * Math.ceilDiv(config.groups(), GROUPS_A_STEP));
         while (nextFault < script.size() && script.faults().get(nextFault).atMs() * MS <= clock.nanoTime()) {
-            TimedFault timed = script.faults().get(nextFault++);
-            trace.add(() -> "fault " + timed.fault());
-            actor.act(timed.fault());
+            act(script.faults().get(nextFault++).fault());
         }
         placement.turn(clock.nanoTime());
         network.deliver(this::deliver);

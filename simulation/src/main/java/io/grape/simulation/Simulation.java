@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Runs seeds: some time with faults, then everything is healed and the cluster must make progress, then all points are read and
@@ -35,6 +36,7 @@ public final class Simulation {
     private static final int SCRIPT_STREAM = 1;
     private static final int MOVES_STREAM = 2;
     private static final int PLACEMENT_STREAM = 3;
+    private static final int WALK_STREAM = 4;
 
     private static final long PLACEMENT_NS = 60_000 * MS;
 
@@ -115,19 +117,39 @@ public final class Simulation {
      * @param isTraced whether the result tells what happened last
      */
     public RunResult run(long seed, FaultScript script, boolean isTraced) {
+        return run(seed, script, isTraced, cluster -> cluster.runUntil(config.faultsMs() * MS));
+    }
+
+    /** Returns how many power cuts a {@link #walk} has. */
+    public static int cutsOfWalk() {
+        return StepWalk.cuts().size();
+    }
+
+    /**
+     * Runs a seed in which each victim loses its power at each step of both kinds of move. It fails if one of them does not.
+     *
+     * @param isTraced whether the result tells what happened last
+     * @param progress hears of each cut when the cluster is over it
+     */
+    public RunResult walk(long seed, boolean isTraced, Consumer<Fault> progress) {
+        SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + WALK_STREAM);
+        return run(seed, FaultScript.EMPTY, isTraced, cluster -> new StepWalk(cluster, config, random).run(progress));
+    }
+
+    private RunResult run(long seed, FaultScript script, boolean isTraced, Consumer<SimCluster> faults) {
         SimCluster cluster = new SimCluster(config, seed, script, isTraced, ReplicaTracer.NONE);
         Violation violation = null;
         try {
-            run(cluster);
+            cluster.startAll();
+            faults.accept(cluster);
+            healAndCheck(cluster);
         } catch (Violation broken) {
             violation = broken;
         }
         return new RunResult(seed, script, violation, cluster.checker().eventHash(), cluster.counts(), cluster.trace());
     }
 
-    private void run(SimCluster cluster) {
-        cluster.startAll();
-        cluster.runUntil(config.faultsMs() * MS);
+    private void healAndCheck(SimCluster cluster) {
         cluster.heal();
         cluster.clients().forEach(SimClient::quiet);
         if (config.placement().isOn()) {
@@ -140,7 +162,7 @@ public final class Simulation {
             // A destination's leader reads the rows from its own replica of the source.
             await(cluster, "every node to be a voter of every group", cluster::restoreMembers);
         }
-        if (config.moves() > 0) {
+        if (config.moves() > 0 || config.placement().isOn()) {
             await(cluster, "every hand-off to end", () -> cluster.moves().isAtRest() && cluster.isConverged());
         }
         await(

@@ -9,6 +9,7 @@ import io.grape.simulation.fault.FaultScript;
 import io.grape.simulation.node.Defect;
 import io.grape.simulation.node.PlacementConfig;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -70,8 +71,12 @@ final class SeedRunner {
         long toldNs = startNs;
         RunCounts total = RunCounts.ZERO;
         List<FaultScript> scripts = simulation.scriptsOfSteps();
+        List<Integer> missed = new ArrayList<>();
         for (int i = Math.clamp(from - 1, 0, scripts.size()); i < scripts.size(); i++) {
             RunResult result = simulation.run(i + 1, scripts.get(i), false);
+            if (result.counts().struck() == 0) {
+                missed.add(i + 1);
+            }
             total = total.plus(result.counts());
             long nowNs = nanoClock.getAsLong();
             boolean isLast = i == scripts.size() - 1 || !result.isGood();
@@ -84,8 +89,58 @@ final class SeedRunner {
                 return false;
             }
         }
+        if (!missed.isEmpty()) {
+            out.println("runs that never came to their step, which --walk would wait for: " + missed);
+        }
         good(total);
         return true;
+    }
+
+    /** Returns whether every rule held in the walks of all seeds. */
+    boolean walk(long from, int seeds) {
+        RunCounts total = RunCounts.ZERO;
+        int cuts = Simulation.cutsOfWalk();
+        for (long seed = from; seed < from + seeds; seed++) {
+            WalkProgress progress = new WalkProgress(seed, cuts);
+            RunResult result = simulation.walk(seed, false, _ -> progress.onCut());
+            progress.tell();
+            total = total.plus(result.counts());
+            Violation violation = result.violation();
+            if (violation != null) {
+                out.println("seed " + seed + " broke a rule: " + violation.getMessage());
+                out.println("again: ./grape simulate --walk --seed " + seed + options());
+                out.flush();
+                return false;
+            }
+        }
+        good(total);
+        return true;
+    }
+
+    /** Says now and then how far a walk is. */
+    private final class WalkProgress {
+        private final long seed;
+        private final int cuts;
+        private long toldNs = nanoClock.getAsLong();
+        private int done;
+
+        WalkProgress(long seed, int cuts) {
+            this.seed = seed;
+            this.cuts = cuts;
+        }
+
+        void onCut() {
+            done++;
+            if (nanoClock.getAsLong() - toldNs >= PROGRESS_INTERVAL_NS) {
+                tell();
+            }
+        }
+
+        void tell() {
+            toldNs = nanoClock.getAsLong();
+            out.println("seed " + seed + ": " + done + " of " + cuts + " power cuts");
+            out.flush();
+        }
     }
 
     private void good(RunCounts total) {

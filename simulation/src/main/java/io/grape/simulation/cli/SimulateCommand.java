@@ -109,6 +109,13 @@ final class SimulateCommand implements Callable<Integer> {
                             + " each victim, whose power is cut; needs --replicas")
     private boolean eachStep;
 
+    @Option(
+            names = "--walk",
+            description =
+                    "Instead of a seed's faults: a power cut of each victim at each step of a replica move and of a hand-off,"
+                            + " one after the other in one run, which fails if a step does not come; needs --replicas")
+    private boolean walk;
+
     @Option(names = "--clients", paramLabel = "N", defaultValue = "3", description = "Clients (default: 3)")
     private int clients;
 
@@ -139,6 +146,8 @@ final class SimulateCommand implements Callable<Integer> {
                 throw new picocli.CommandLine.ParameterException(spec.commandLine(), "--each-step needs --replicas");
             }
             isGood = runner.runEachStep(from);
+        } else if (walk) {
+            isGood = walk(config, runner);
         } else if (seed == null) {
             isGood = runner.run(from, seeds);
         } else {
@@ -149,6 +158,20 @@ final class SimulateCommand implements Callable<Integer> {
             isGood = result.isGood();
         }
         return isGood ? ExitCode.OK : ExitCode.CHECK_FAILED;
+    }
+
+    private boolean walk(SimulationConfig config, SeedRunner runner) {
+        boolean hasFreeNode = replicas > 0 && replicas < Math.min(nodes, nodes + joins - leaves);
+        if (groups < 2 || !hasFreeNode) {
+            throw new picocli.CommandLine.ParameterException(
+                    spec.commandLine(), "--walk needs two --groups or more, and fewer --replicas than there are nodes");
+        }
+        if (seed == null) {
+            return runner.walk(from, seeds);
+        }
+        RunResult result = new Simulation(config).walk(seed, true, _ -> {});
+        runner.tell(result);
+        return result.isGood();
     }
 
     private SimulationConfig config() {

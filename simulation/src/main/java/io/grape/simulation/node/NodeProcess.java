@@ -41,6 +41,7 @@ import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
 import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.simulation.world.VirtualNetwork;
@@ -88,6 +89,7 @@ final class NodeProcess {
     private final LocalClock clock;
     private final ReplicaTracer tracer;
     private final int nodeId;
+    private final ShardTable firstTable;
     final ShardRouter router;
 
     /**
@@ -101,7 +103,8 @@ final class NodeProcess {
         tracer = in.tracer();
         journal = Journal.openThreadless(settings.journal(nodeId, random.nextInt()), in.disk());
         streams = new SimStreams(in.network(), nodeId);
-        router = new ShardRouter(settings.firstTable());
+        firstTable = settings.firstTable();
+        router = new ShardRouter(firstTable);
         clock = in.clock();
         ForceAgent forceAgent = new ForceAgent(journal, in.clock()::nanoTime, new Rethrow());
         boolean isEarly = settings.defect() == Defect.FORCE_REPORTED_EARLY;
@@ -165,10 +168,7 @@ final class NodeProcess {
                 NodeSettings.LIMITS.maxCollections(),
                 isMetadata
                         ? new ClusterState(router, settings.defect().guards())
-                        : new OwnedShards(
-                                groupId,
-                                settings.firstTable(),
-                                settings.defect().guards()));
+                        : new OwnedShards(groupId, firstTable, settings.defect().guards()));
         applier.state(state);
         SimSnapshots.Snapshot newest = snapshots.newest();
         if (newest != null) {

@@ -8,11 +8,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class SimulateCommandTest {
+    private static final String WALK = "--walk --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
+
     @TempDir
     Path directory;
 
@@ -53,7 +56,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void everyStepIsWalked() {
+    void eachStepHasARunAndThoseThatMissItAreNamed() {
         assertThat(run(
                         "--each-step",
                         "--nodes",
@@ -69,12 +72,34 @@ class SimulateCommandTest {
                         "--fault-ms",
                         "300"))
                 .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("seeds 144 of 144, ", "every rule held: ");
+        assertThat(out.toString())
+                .contains("seeds 144 of 144, ", "runs that never came to their step", "every rule held: ");
         assertThat(run("--each-step")).isEqualTo(ExitCode.USAGE);
     }
 
     @Test
+    void aWalkCutsThePowerOfEachVictimAtEachStep() {
+        assertThat(run((WALK + " --seeds 1").split(" ", -1))).as(out::toString).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("seed 1: 242 of 242 power cuts", "every rule held: ");
+    }
+
+    @Test
+    void aWalkFindsADefectAndTellsTheCommandThatRepeatsIt() {
+        assertThat(run((WALK + " --seeds 1 --defect OWNS_BEFORE_COMMIT").split(" ", -1)))
+                .isEqualTo(ExitCode.CHECK_FAILED);
+        List<String> lines = out.toString().lines().toList();
+        String rule = lines.get(lines.size() - 2).substring("seed 1 broke a rule: ".length());
+
+        assertThat(run(lines.getLast()
+                        .substring("again: ./grape simulate ".length())
+                        .split(" ", -1)))
+                .isEqualTo(ExitCode.CHECK_FAILED);
+        assertThat(out.toString()).contains("the last of what happened:", rule);
+    }
+
+    @Test
     void whatCannotBeRunIsRefused() throws IOException {
+        assertThat(run("--walk", "--groups", "3", "--replicas", "3")).isEqualTo(ExitCode.USAGE);
         assertThat(run("--nodes", "1")).isEqualTo(ExitCode.USAGE);
         Path file = Files.writeString(directory.resolve("faults"), "10 Melt 1");
         assertThat(run("--seed", "1", "--script", file.toString())).isEqualTo(ExitCode.USAGE);
