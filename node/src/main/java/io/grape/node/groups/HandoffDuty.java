@@ -57,6 +57,7 @@ public final class HandoffDuty implements InboundDuty {
     private final HandoffMeter meter;
     private final HandoffPeers peers;
     private final ShardCopies copies;
+    private final CopyRoom room;
     private final SealWaves waves = new SealWaves(AGAIN_NS);
     private final Map<Integer, ShardWish> wishes = new HashMap<>();
     private final Map<Integer, Sent> sent = new HashMap<>();
@@ -92,6 +93,7 @@ public final class HandoffDuty implements InboundDuty {
         this.proposals = new HandoffProposals(proposals, network);
         this.peers = new HandoffPeers(groups, cluster, network);
         this.limits = limits;
+        this.room = new CopyRoom(limits);
         this.meter = meter;
         int shards = groups.router().table().shardCount();
         this.copies = new ShardCopies(groups.nodeId(), this.proposals, meter, shards, limits.chunkBytes());
@@ -176,6 +178,7 @@ public final class HandoffDuty implements InboundDuty {
                 copies.end(entry.shard());
                 sent.remove(entry.shard());
                 givenUp.remove(entry.shard());
+                room.giveBack(entry.shard());
                 peers.forget(entry);
                 meter.seals().saw(entry.shard(), entry.migration().migrationId(), false, nowNs);
             }
@@ -269,17 +272,27 @@ public final class HandoffDuty implements InboundDuty {
      */
     private boolean isTooLarge(MigrationTable.Entry entry, ShardViews here) {
         long id = entry.migration().migrationId();
-        if (!leads(HostedGroups.METADATA)
-                || here.destination().holding().staging() != id
-                || !limits.isTooLarge(here.cursor().nextNumber())) {
+        if (!leads(HostedGroups.METADATA) || here.destination().holding().staging() != id) {
+            room.giveBack(entry.shard());
+            return false;
+        }
+        int chunks = here.cursor().nextNumber();
+        long mib = limits.maxCopyBytes() >> 20;
+        String why;
+        if (limits.isTooLarge(chunks)) {
+            why = "it has more than the " + mib + " MiB that a copy may take of the heap; raise -Xmx on all nodes";
+        } else if (!room.take(entry.shard(), chunks)) {
+            why = "the copies of all shards may take " + CopyRoom.COPIES * mib
+                    + " MiB of the heap; move fewer at a time";
+        } else {
             return false;
         }
         givenUp.put(entry.shard(), id);
         LOG.warn(
-                "shard={} stays with group={}: it has more than the {} MiB that a copy may take of the heap; raise -Xmx on all nodes",
+                "shard={} stays with group={}: {}",
                 entry.shard(),
                 entry.migration().source(),
-                limits.maxCopyBytes() >> 20);
+                why);
         return true;
     }
 

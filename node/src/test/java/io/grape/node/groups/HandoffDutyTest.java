@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -198,8 +199,34 @@ class HandoffDutyTest {
         assertThat(ownerAfterMove(directory, 6_500, 64L << 20)).isEqualTo(2);
     }
 
-    /** Asks for a shard of so many points to go to group 2, whose stores have a budget; its owner must have them all in the end. */
-    private int ownerAfterMove(Path directory, int points, long budgetBytes) {
+    @Test
+    void ofShardsThatWouldFillTheHeapTogetherSomeStayAndGoWhenAskedAgain(@TempDir Path directory) {
+        List<Integer> shards = IntStream.range(0, router.table().shardCount())
+                .filter(shard -> router.table().groupOf(shard) == 1)
+                .limit(4)
+                .boxed()
+                .toList();
+        fill(directory, shards, 24_000, 64L << 20);
+        long[] mostStaged = new long[1];
+        whenAsked = () -> mostStaged[0] =
+                Math.max(mostStaged[0], machines.get(2).commands().arrivingBytes());
+
+        for (int left : new int[] {4, 2}) {
+            List<Integer> staying = shards.stream()
+                    .filter(shard -> router.table().groupOf(shard) == 1)
+                    .toList();
+            assertThat(staying).hasSize(left);
+            staying.forEach(shard -> duty.request(shard, 2, ShardMoves.Told.NOBODY));
+            run();
+        }
+
+        assertThat(mostStaged[0]).isLessThan(CopyRoom.COPIES * MAX_COPY_BYTES * 12 / 10);
+        assertThat(machines.get(2).catalog().all().getFirst().store().size()).isEqualTo(24_000);
+        machines.forEach(StateMachine::close);
+    }
+
+    /** Gives group 1 so many points in some of its shards, and the stores of group 2 a budget. */
+    private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
         stores = groupId -> (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                 directory.resolve(groupId + "-" + id), new VectorShape(dimension, Metric.DOT), budgets[groupId])));
@@ -213,10 +240,15 @@ class HandoffDutyTest {
         CollectionStore full = machines.get(1).catalog().all().getFirst().store();
         UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
         for (long id = 0; full.size() < points; id++) {
-            if (router.table().shardOf(1, 0, id) == SHARD) {
+            if (shards.contains(router.table().shardOf(1, 0, id))) {
                 full.upsert(0, id, 1, vector, 0, vector, 0, 0);
             }
         }
+    }
+
+    /** Asks for a shard of so many points to go to group 2; its owner must have them all in the end. */
+    private int ownerAfterMove(Path directory, int points, long budgetBytes) {
+        fill(directory, List.of(SHARD), points, budgetBytes);
         assertThat(duty.request(SHARD, 2, ShardMoves.Told.NOBODY)).isEqualTo(ErrorCode.OK);
         run();
         assertThat(migration().isFinished()).isTrue();

@@ -33,8 +33,13 @@ public record HandoffLimits(long sealBelowRows, int maxRounds, long maxSealRows,
         return new HandoffLimits(sealBelowRows, maxRounds, maxSealRows, chunkBytes, bytes);
     }
 
-    /** Returns whether a round of which so many chunks have arrived is too large; only its last one is not full. */
+    /** Returns whether a round of which so many chunks have arrived is too large. */
     public boolean isTooLarge(int chunks) {
-        return (chunks - 1L) * chunkBytes > maxCopyBytes;
+        return leastBytesOf(chunks) > maxCopyBytes;
+    }
+
+    /** Returns what so many chunks of a round hold at least: only its last one is not full. */
+    public long leastBytesOf(int chunks) {
+        return Math.max(0, chunks - 1L) * chunkBytes;
     }
 }
