@@ -10,6 +10,7 @@ import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
@@ -20,10 +21,12 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where the thread that does a driver's work sleeps: until a datagram lies in one of the driver's sockets, somebody wakes it, or the time
- * is over. The sockets are only watched here; the driver reads them as ever.
+ * is over. The driver says when they are read, as ever.
  *
  * <p>A datagram that came before the wait ends it at once, and so does a wake: neither is lost. One thread waits; any thread adds and
  * wakes. Closed once that thread has stopped and the driver is closed.
@@ -31,6 +34,11 @@ import org.jspecify.annotations.Nullable;
 final class SocketWait implements AutoCloseable {
     /** A socket of a publication is read so often while nobody waits: what comes there is in no hurry, and seldom. */
     private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /** Datagrams of a socket after which a {@link DatagramReader} is made: a start, and a client that asks once, do not pay for it. */
+    private static final int READER_AFTER = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SocketWait.class);
 
     private final Selector selector;
     private final Consumer<SelectionKey> onReady = this::onReady;
@@ -121,6 +129,9 @@ final class SocketWait implements AutoCloseable {
 
     /** A socket on which data comes. */
     private final class Receiving extends ReceiveChannelEndpoint {
+        private volatile @Nullable DatagramReader reader;
+        private long received;
+
         Receiving(
                 UdpChannel channel,
                 DataPacketDispatcher dispatcher,
@@ -138,11 +149,38 @@ final class SocketWait implements AutoCloseable {
         @Override
         @HotPath
         public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
-            InetSocketAddress from = super.receive(buffer);
+            InetSocketAddress from = read(buffer);
             if (from != null) {
                 datagrams++;
+                if (++received == READER_AFTER) {
+                    wantReader();
+                }
             }
             return from;
+        }
+
+        @HotPath
+        private @Nullable InetSocketAddress read(ByteBuffer buffer) {
+            DatagramReader own = reader;
+            if (own == null || !receiveDatagramChannel().isOpen()) {
+                return super.receive(buffer);
+            }
+            InetSocketAddress from = own.receive(buffer);
+            return own.isInDoubt() ? super.receive(buffer) : from;
+        }
+
+        private void wantReader() {
+            if (udpChannel().protocolFamily() == StandardProtocolFamily.INET && DatagramReader.isAvailable()) {
+                Thread.ofPlatform().daemon().name("grape-link-recvfrom").start(this::makeReader);
+            }
+        }
+
+        private void makeReader() {
+            try {
+                reader = DatagramReader.of(receiveDatagramChannel());
+            } catch (ReflectiveOperationException refused) {
+                LOG.info("datagrams are read by the JDK, which makes some garbage: {}", refused.toString());
+            }
         }
     }
 
