@@ -197,18 +197,26 @@ final class Assembly {
         NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, isForced());
         waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
         waiting.appliesOf(table);
+        waiting.sleepWhen(consensus::allRest, config.timing().heartbeatMs());
         waiting.queryWhen(() -> queries.size() > 0);
-        stores.builders().forEach(builder -> run(builder, NodeThreads.index()));
-        run(upkeep.agent(), NodeThreads.upkeep(upkeep.agent()::isWalking));
+        stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
+        run(upkeep.agent(), NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
         run(force, waiting.force());
-        run(applySide(parts, table, clock), waiting.apply());
+        run(GroupParts.applySide(parts, table, clock), waiting.apply());
         QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
         run(new NodeThreads.Searching(query), waiting.query());
+        List<Agent> followers = List.of(
+                progress,
+                JournalMaintenance.of(journal, table),
+                instruments.counters(journal, registry, transport, clock));
         List<Agent> pipeline = new ArrayList<>(List.of(
-                ingress, link, consensus, progress, JournalMaintenance.of(journal, table), compaction(parts, clock)));
+                ingress,
+                link,
+                consensus,
+                new AfterWrites(followers, journal::writtenPosition, clock),
+                GroupParts.compaction(parts, clock)));
         pipeline.addAll(replicas.agents(consensus, link));
         pipeline.add(new ActivityWatch(activity, journal::writtenPosition, query::searched, clock));
-        pipeline.add(instruments.counters(journal, registry, transport, clock));
         run(NodeThreads.together("pipeline", pipeline), waiting.pipeline());
         resources.push(() -> handOver(consensus.handover()));
         instruments.add(new Instruments.Parts(
@@ -220,13 +228,6 @@ final class Assembly {
 
     private static List<RaftGroup> rafts(List<GroupParts> parts) {
         return parts.stream().map(GroupParts::raft).toList();
-    }
-
-    private static Agent compaction(List<GroupParts> parts, NanoClock clock) {
-        List<Agent> agents = parts.stream()
-                .map(part -> part.checkpoints().pipelineSide(part.raft()))
-                .toList();
-        return Rounds.ofGroups("compaction", agents, slot -> false, () -> 0, clock);
     }
 
     /**
@@ -342,14 +343,6 @@ final class Assembly {
         return new HostedGroups(hosted, router, config.nodeId());
     }
 
-    private static Agent applySide(List<GroupParts> parts, GroupTable table, NanoClock clock) {
-        List<Agent> agents = new ArrayList<>();
-        for (int slot = 0; slot < parts.size(); slot++) {
-            agents.add(parts.get(slot).applySide(table.at(slot)));
-        }
-        return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table::publications, clock);
-    }
-
     private GroupCheckpoints openCheckpoints(GroupCheckpoints.Setup setup) {
         GroupCheckpoints opened = keep(GroupCheckpoints.open(setup));
         groupCheckpoints.add(opened);
@@ -412,7 +405,7 @@ final class Assembly {
             threads.put(agent.roleName(), thread);
             return thread;
         });
-        resources.push(() -> NodeThreads.end(runner));
+        resources.push(() -> NodeThreads.end(runner, idle));
     }
 
     Path driverDirectory() {

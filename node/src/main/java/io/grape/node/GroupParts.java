@@ -8,7 +8,11 @@ import io.grape.node.state.StateMachine;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.GroupSlot;
+import io.grape.raft.pipeline.GroupTable;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * What there is of one group on this node, between the opening of its checkpoints and the wiring of the pipeline.
@@ -39,5 +43,22 @@ record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence app
     Agent applySide(GroupSlot slot) {
         ApplyAgent apply = new ApplyAgent(slot.log(), slot.published(), applied, checkpoints.applier(), APPLY_BATCH);
         return checkpoints.applySide(apply, applied);
+    }
+
+    /** Returns what compacts the logs of all groups, for the pipeline's thread. */
+    static Agent compaction(List<GroupParts> parts, NanoClock clock) {
+        List<Agent> agents = parts.stream()
+                .map(part -> part.checkpoints().pipelineSide(part.raft()))
+                .toList();
+        return Rounds.ofGroups("compaction", agents, slot -> false, () -> 0, clock);
+    }
+
+    /** Returns what applies the entries of all groups. */
+    static Agent applySide(List<GroupParts> parts, GroupTable table, NanoClock clock) {
+        List<Agent> agents = new ArrayList<>();
+        for (int slot = 0; slot < parts.size(); slot++) {
+            agents.add(parts.get(slot).applySide(table.at(slot)));
+        }
+        return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table::publications, clock);
     }
 }

@@ -42,8 +42,14 @@ final class NodeThreads {
     /** What is due by time is due in tens of milliseconds at the soonest. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Of a thread that has nothing to do by the time but to notice that it should end. */
+    /** Of a thread that has nothing to do by the time. */
+    private static final long LONGEST_REST_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final int GROUPS_A_REST = 64;
     private static final long LONG_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Of the pipeline while all groups rest; the driver has timers of 100 ms. */
+    private static final int LONGEST_SLEEP_MS = 50;
 
     private static final long INDEX_REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -82,15 +88,20 @@ final class NodeThreads {
         long restNs = transport.driverIdle().isWokenBySockets() ? REST_NS : REST_UNWOKEN_NS;
         transport.driverIdle().restsFor(restNs);
         pipeline.restsFor(restNs);
-        force.restsFor(forcesAtOnce ? LONG_REST_NS : REST_NS);
+        force.restsFor(forcesAtOnce ? LONGEST_REST_NS : REST_NS);
         apply.restsFor(REST_NS);
-        query.restsFor(LONG_REST_NS);
+        query.restsFor(LONGEST_REST_NS);
     }
 
     /** Has the first compiler go with the threads that clients wait for: without it they would keep a core busy with code that is not compiled. */
     static void compileFirst() {
         int changed = ThreadPriority.setOf(FIRST_COMPILER, FIRST);
         LOG.debug("compilers={} have the priority of threads that clients wait for", changed);
+    }
+
+    /** Tells when the pipeline has nothing to do but to say, once a heartbeat, that the node lives. */
+    void sleepWhen(BooleanSupplier allRest, int heartbeatMs) {
+        pipeline.sleepsFor(TimeUnit.MILLISECONDS.toNanos(Math.min(heartbeatMs, LONGEST_SLEEP_MS)), allRest);
     }
 
     /** Tells when the pipeline has made work for the force thread. */
@@ -100,6 +111,8 @@ final class NodeThreads {
 
     /** The pipeline has made work for the apply thread when any group has something new to apply. */
     void appliesOf(GroupTable groups) {
+        // Of many groups, what is not urgent comes round in seconds anyway.
+        apply.restsFor(restWith(groups.count(), REST_NS));
         long[] seen = new long[1];
         pipeline.wakes(apply, () -> {
             long before = seen[0];
@@ -114,12 +127,18 @@ final class NodeThreads {
     }
 
     /** How the thread that links points waits: nobody wakes it, and searches find what is not linked. */
-    static IdleStrategy index() {
-        return new BackoffIdleStrategy(0, 0, REST_UNWOKEN_NS, INDEX_REST_NS);
+    static IdleStrategy index(int groups) {
+        return new BackoffIdleStrategy(0, 0, REST_UNWOKEN_NS, restWith(groups, INDEX_REST_NS));
+    }
+
+    /** Who looks at every group when it wakes does so less often where there are many. */
+    private static long restWith(int groups, long restNs) {
+        return Math.min(restNs * Math.ceilDiv(groups, GROUPS_A_REST), LONGEST_REST_NS);
     }
 
     /** How the upkeep thread waits: after every turn, and longer while no rows are walked through. */
-    static IdleStrategy upkeep(BooleanSupplier isWalking) {
+    static IdleStrategy upkeep(BooleanSupplier isWalking, int groups) {
+        long restNs = restWith(groups, LONG_REST_NS);
         return new IdleStrategy() {
             @Override
             public void idle(int workCount) {
@@ -128,7 +147,7 @@ final class NodeThreads {
 
             @Override
             public void idle() {
-                LockSupport.parkNanos(isWalking.getAsBoolean() ? REST_NS : LONG_REST_NS);
+                LockSupport.parkNanos(isWalking.getAsBoolean() ? REST_NS : restNs);
             }
 
             @Override
@@ -201,7 +220,10 @@ final class NodeThreads {
     }
 
     /** Waits until a thread has ended. Who is not waited for is interrupted, which closes the journal under a thread that a disk holds up. */
-    static void end(AgentRunner runner) {
+    static void end(AgentRunner runner, IdleStrategy idle) {
+        if (idle instanceof WakeableIdle wakeable) {
+            wakeable.endRest();
+        }
         runner.close(MOST_STOP_MS, late -> LOG.warn("thread={} is slow to end", late.getName()));
     }
 }

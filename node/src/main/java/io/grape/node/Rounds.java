@@ -16,11 +16,14 @@ final class Rounds implements Agent {
     /** So many all have their turn every time. */
     private static final int FEW = 16;
 
-    /** Of more, those that have their turn though it is not urgent: each of a thousand every other second on a node that rests. */
+    /** Of more, those that have their turn though it is not urgent, at least. */
     private static final int A_TURN = 4;
 
     /** Between two times that some of many have: a thread has several turns for each thing that wakes it. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** And one for so much time since the last turn: each of a thousand in five seconds, however long the thread rests. */
+    private static final long EACH_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final String name;
     private final CompositeAgent all;
@@ -65,16 +68,16 @@ final class Rounds implements Agent {
     @Override
     public int doWork() throws Exception {
         int work = 0;
-        boolean areFew = agents.length <= FEW;
-        if (!areFew) {
+        int count = agents.length;
+        if (count > FEW) {
             work += doUrgentWork();
             long nowNs = clock.nanoTime();
             if (nowNs - lookedNs < PAUSE_NS) {
                 return work;
             }
+            count = Math.clamp((nowNs - lookedNs) / EACH_NS, A_TURN, agents.length);
             lookedNs = nowNs;
         }
-        int count = areFew ? agents.length : A_TURN;
         for (int i = 0; i < count; i++) {
             work += turn(next);
             next = next + 1 == agents.length ? 0 : next + 1;

@@ -80,6 +80,16 @@ class RoundsTest {
     }
 
     @Test
+    void afterALongRestMoreComeRoundButNoneTwice() throws Exception {
+        Rounds rounds = of(100);
+        rounds.doWork();
+        nowNs += 100_000_000;
+        assertThat(rounds.doWork()).isEqualTo(20);
+        nowNs += 10_000_000_000L;
+        assertThat(rounds.doWork()).isEqualTo(100);
+    }
+
+    @Test
     void groupsThatRestAreNotAskedAgainUntilSomethingChanges() throws Exception {
         Rounds rounds = of(1_000);
         rounds.doWork();

@@ -25,7 +25,7 @@ import org.agrona.concurrent.NanoClock;
  * 9422   grape N sessions         open sessions of clients
  * </pre>
  *
- * <p>Ten times a second, of {@value #MOST_GROUPS} groups at most. One thread.
+ * <p>Up to ten times a second, of {@value #MOST_GROUPS} groups at most. One thread.
  */
 public final class AeronCounters implements Agent {
     /** Groups that are shown; more would fill the driver's file. */

@@ -34,7 +34,7 @@ public final class PlacementDuty implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementDuty.class);
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Between two plans while nothing changes and there is nothing to do: one for a thousand groups takes a millisecond. */
+    /** Between two looks at what goes by the time, while nothing changes and there is nothing to do. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final RaftGroup metadata;
@@ -105,18 +105,26 @@ public final class PlacementDuty implements Agent {
         if (now.equals(decidedOn) && nowNs - decidedNs < REST_NS) {
             return 0;
         }
-        int work = decide(rules.plan(view, nodes, silent), view, nodes, nowNs);
-        decidedOn = work == 0 ? now : Situation.NONE;
+        PlacementPlan plan = rules.plan(view, nodes, silent);
+        // The same situation has the same wants: none.
+        List<PlacementPlan.Want> wants = now.equals(decidedOn) ? List.of() : plan.next();
+        int work = propose(wants, view) + decide(plan, view, nodes, nowNs);
+        decidedOn = work == 0 && wants.isEmpty() ? now : Situation.NONE;
         decidedNs = nowNs;
+        return work;
+    }
+
+    private int propose(List<PlacementPlan.Want> wants, ReplicaView view) {
+        int work = 0;
+        for (PlacementPlan.Want want : wants) {
+            GroupReplicas group = view.of(want.groupId());
+            work += group != null && commands.plan(want, group.wanted()) ? 1 : 0;
+        }
         return work;
     }
 
     private int decide(PlacementPlan plan, ReplicaView view, List<Integer> nodes, long nowNs) {
         int work = 0;
-        for (PlacementPlan.Want want : plan.next()) {
-            GroupReplicas group = view.of(want.groupId());
-            work += group != null && commands.plan(want, group.wanted()) ? 1 : 0;
-        }
         if (rules.grows()) {
             work += endGroups(view, nodes) + giveUpGroups(view, nodes, nowNs) + makeGroup(plan, view);
         }

@@ -43,7 +43,7 @@ public final class ReplicaKeeper implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** As long as every group stands where it should, and nobody wants it elsewhere. */
-    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
     /** Before a report whose effect is not seen is made again. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 

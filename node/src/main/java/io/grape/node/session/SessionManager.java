@@ -44,6 +44,9 @@ public final class SessionManager implements AutoCloseable {
     /** Between two looks at who leads: a thousand groups have a leader each. */
     private static final long TELL_NS = 1_000_000L;
 
+    /** Of more groups the leaders are looked at less often, in proportion. */
+    private static final int GROUPS_A_TELL = 8;
+
     private static final int NO_LEADER = -1;
     private static final int UNTOLD = -2;
     private static final Logger LOG = LoggerFactory.getLogger(SessionManager.class);
@@ -233,7 +236,7 @@ public final class SessionManager implements AutoCloseable {
     /** Announces sessions whose client listens now, closes dead ones, tells the rest of a new leader. */
     public int doWork(long nowNs) {
         int work = 0;
-        if (nowNs - toldNs >= TELL_NS) {
+        if (nowNs - toldNs >= TELL_NS * Math.ceilDiv(toldLeaders.length, GROUPS_A_TELL)) {
             toldNs = nowNs;
             tellLeaders();
         }

@@ -21,6 +21,9 @@ public final class UpkeepAgent implements Agent {
     /** Between two looks at all groups while there is nothing to count or to compare. */
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** More groups are looked at less often, in proportion. */
+    private static final int GROUPS_A_LOOK = 64;
+
     private final List<GroupDigests> digests;
     private final LoadSampler sampler;
     private final HandoffThrottle throttle;
@@ -58,7 +61,7 @@ public final class UpkeepAgent implements Agent {
     @Override
     public int doWork() {
         long nowNs = clock.nanoTime();
-        if (isWalking || nowNs - lookedNs >= LOOK_NS) {
+        if (isWalking || nowNs - lookedNs >= LOOK_NS * Math.ceilDiv(digests.size(), GROUPS_A_LOOK)) {
             lookedNs = nowNs;
             walk(nowNs);
         }

@@ -35,7 +35,7 @@ public final class ConsensusAgent implements Agent {
 
     /**
      * What two turns are further apart is a pause: an idle agent looks around far more often. Up to here it counts, or a node whose every turn
-     * is late would never miss a leader.
+     * is late would never miss a leader. Twice that while all groups rest, and the agent with them.
      */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -152,6 +152,12 @@ public final class ConsensusAgent implements Agent {
         }
     }
 
+    /** Returns whether no group has anything due: then a turn for each heartbeat is enough. Thread: the pipeline's. */
+    @HotPath
+    public boolean allRest() {
+        return wheel.isEmpty();
+    }
+
     /** Returns the pipeline's counters. */
     public PipelineCounters counters() {
         return counters;
@@ -192,7 +198,7 @@ public final class ConsensusAgent implements Agent {
     private void lookAtClock() {
         long beforeNs = nowNs;
         nowNs = clock.nanoTime();
-        long pausedNs = nowNs - beforeNs - PAUSE_NS;
+        long pausedNs = nowNs - beforeNs - (allRest() ? 2 * PAUSE_NS : PAUSE_NS);
         if (pausedNs > 0) {
             for (int slot = 0; slot < groups.count(); slot++) {
                 groups.at(slot).group.onPaused(pausedNs);

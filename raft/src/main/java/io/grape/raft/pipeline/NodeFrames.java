@@ -16,6 +16,9 @@ import io.grape.raft.core.liveness.NodeLiveness;
  * Sends the heartbeats of all groups as one frame a peer and the answers to a peer's frame as one frame; and, while groups
  * rest, says once an interval that this node lives.
  *
+ * <p>A node that says so itself gives no empty answers, and says it up to half an interval early when a peer has woken it anyway: nodes that rest
+ * fall into step, and wake once for all their frames.
+ *
  * <p>Thread: the pipeline. Allocates nothing but when a peer is seen for the first time.
  */
 final class NodeFrames {
@@ -27,6 +30,7 @@ final class NodeFrames {
     private final BeatAdapter adapter = new BeatAdapter();
     private final boolean[] restsAsLeader;
     private int restingLed;
+    private boolean isPrompted;
 
     /** The clocks are those of the first group: peers that rest rely on them, so all groups of a pipeline share them. */
     NodeFrames(GroupTable groups, PeerSender sender, PipelineCounters counters) {
@@ -47,6 +51,7 @@ final class NodeFrames {
     /** Takes a frame; the groups that wake because its sender began another life are marked. */
     @HotPath
     void onFrame(BeatAdapter frame, SlotSet dirty, long nowNs) {
+        isPrompted |= !frame.isAnswer();
         if (liveness.heard(frame, nowNs)) {
             wakeFor(frame.sourceNodeId(), dirty, nowNs);
         }
@@ -97,7 +102,8 @@ final class NodeFrames {
         int frames = 0;
         for (int i = 0; i < liveness.count(); i++) {
             int nodeId = liveness.nodeId(i);
-            boolean due = restingLed > 0 && liveness.isFrameDue(i, nowNs);
+            boolean due =
+                    restingLed > 0 && (isPrompted ? liveness.isFrameDueSoon(i, nowNs) : liveness.isFrameDue(i, nowNs));
             if (due || heartbeats.count() > 0) {
                 int sent = publisher.heartbeats(heartbeats, nodeId, due, sink);
                 if (sent > 0) {
@@ -105,11 +111,12 @@ final class NodeFrames {
                 }
                 frames += sent;
             }
-            boolean owed = liveness.takeAnswerOwed(i);
+            boolean owed = liveness.takeAnswerOwed(i) && restingLed == 0;
             if (owed || answers.count() > 0) {
                 frames += publisher.answers(answers, nodeId, owed, sink);
             }
         }
+        isPrompted = false;
         if (frames > 0) {
             counters.countFrames(frames);
         }

@@ -25,6 +25,7 @@ final class TickWheel {
     private final int[] previous;
     private final long[] ticks;
     private long currentTick;
+    private int linked;
 
     /**
      * @param slots          number of slots
@@ -63,6 +64,12 @@ final class TickWheel {
         link(slot, tick);
     }
 
+    /** Returns whether no slot waits for its time. */
+    @HotPath
+    boolean isEmpty() {
+        return linked == 0;
+    }
+
     /** Takes out every slot whose tick has come. */
     @HotPath
     void advance(long nowNs, SlotSet due) {
@@ -82,6 +89,7 @@ final class TickWheel {
         heads[bucket] = NONE;
         while (slot != NONE) {
             ticks[slot] = UNSCHEDULED;
+            linked--;
             due.add(slot);
             slot = next[slot];
         }
@@ -98,6 +106,7 @@ final class TickWheel {
         }
         heads[bucket] = slot;
         ticks[slot] = tick;
+        linked++;
     }
 
     @HotPath
@@ -113,5 +122,6 @@ final class TickWheel {
             previous[after] = before;
         }
         ticks[slot] = UNSCHEDULED;
+        linked--;
     }
 }

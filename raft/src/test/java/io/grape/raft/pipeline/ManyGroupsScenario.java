@@ -88,11 +88,12 @@ class ManyGroupsScenario {
         long visits = visits(cluster);
         cluster.run(1_000);
         int links = nodes * (nodes - 1);
-        // A frame and its answer on every link, if every node leads a group.
+        // One frame on every link: a node that leads no group answers, the others speak anyway.
         assertThat(cluster.frames() - frames)
                 .as("frames in an idle second")
-                .isBetween(HEARTBEATS_PER_SECOND * 2L, 2L * links * (HEARTBEATS_PER_SECOND + 1));
+                .isBetween(HEARTBEATS_PER_SECOND * 2L, (long) links * (HEARTBEATS_PER_SECOND + 1));
         assertThat(visits(cluster) - visits).as("groups looked at").isZero();
+        assertThat(cluster.living()).allMatch(node -> node.consensus.allRest());
         assertResting(cluster);
     }
 
@@ -177,6 +178,7 @@ class ManyGroupsScenario {
             cluster.read(leader, 5, 77);
             cluster.run(5);
             assertThat(leader.answers).containsExactly("ready r77");
+            assertThat(leader.consensus.allRest()).isFalse();
             assertThat(leader.groups.at(5).group.isHibernating()).isFalse();
             assertThat(leader.groups.at(4).group.isHibernating())
                     .as("another group")

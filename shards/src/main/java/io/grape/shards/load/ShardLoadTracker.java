@@ -2,6 +2,8 @@ package io.grape.shards.load;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,10 @@ public final class ShardLoadTracker {
     private static final double NS_PER_S = 1e9;
 
     private final @Nullable Work[] shards;
+
+    /** The same without gaps: each of a thousand groups has one shard of a thousand. */
+    private final List<Work> working = new ArrayList<>();
+
     private long sampledNs;
     private boolean sampled;
 
@@ -64,6 +70,7 @@ public final class ShardLoadTracker {
             }
             work = new Work();
             shards[shard] = work;
+            working.add(work);
         }
         work.counted[measure.row()] += amount;
     }
@@ -77,10 +84,8 @@ public final class ShardLoadTracker {
         // The first sample is all that is known: averaging it with the zero of the beginning would say too little.
         double shortPart = sampled ? 1 - Math.exp(-seconds / SHORT_HORIZON_S) : 1;
         double longPart = sampled ? 1 - Math.exp(-seconds / LONG_HORIZON_S) : 1;
-        for (Work work : shards) {
-            if (work != null) {
-                work.sample(seconds, shortPart, longPart);
-            }
+        for (Work work : working) {
+            work.sample(seconds, shortPart, longPart);
         }
         sampledNs = nowNs;
         sampled = true;

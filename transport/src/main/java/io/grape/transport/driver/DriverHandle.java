@@ -18,7 +18,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +43,6 @@ public final class DriverHandle implements AutoCloseable {
     /** Of the driver in one of the poller's: each reads one datagram of a socket. */
     private static final int MAX_TURNS = 8;
 
-    /** Of the thread that resolves names when something is opened, which is seldom: by default it looks a thousand times a second. */
-    private static final long MAX_RESOLVER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    private static final long MIN_RESOLVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
     private static final long EMBEDDED_LIVENESS_NS = TimeUnit.MINUTES.toNanos(10);
     private static final long EMBEDDED_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS);
     private static final long EMBEDDED_UNBLOCK_NS = TimeUnit.MINUTES.toNanos(15);
@@ -60,19 +56,26 @@ public final class DriverHandle implements AutoCloseable {
     private final Path directory;
     private final WakeableIdle idle;
     private final @Nullable SocketWait sockets;
+    private final ResolverWait resolver;
+    private final RingBuffer commands;
 
-    private DriverHandle(
-            @Nullable MediaDriver driver,
-            Aeron aeron,
-            Path directory,
-            WakeableIdle idle,
-            @Nullable SocketWait sockets) {
+    /** How the threads of a driver wait. */
+    private record Waits(WakeableIdle idle, @Nullable SocketWait sockets, ResolverWait resolver) {
+        static Waits of(DriverConfig config, @Nullable SocketWait sockets) {
+            WakeableIdle idle = new WakeableIdle(config.idleMode(), WakeableIdle.ALONE_NS, sockets);
+            return new Waits(idle, sockets, new ResolverWait(config.threads(), idle));
+        }
+    }
+
+    private DriverHandle(@Nullable MediaDriver driver, Aeron aeron, Path directory, Waits waits) {
         this.driver = driver;
-        this.sockets = sockets;
+        this.sockets = waits.sockets();
+        this.resolver = waits.resolver();
+        this.commands = aeron.context().toDriverBuffer();
         this.invoker = driver == null ? null : driver.sharedAgentInvoker();
         this.aeron = aeron;
         this.directory = directory;
-        this.idle = idle;
+        this.idle = waits.idle();
     }
 
     /**
@@ -136,11 +139,7 @@ public final class DriverHandle implements AutoCloseable {
             }
             // Nobody here idles with it, so that to wake it does nothing.
             return new DriverHandle(
-                    null,
-                    connect(directory, EXTERNAL_TIMEOUT_MS, null),
-                    directory,
-                    new WakeableIdle(config.idleMode(), WakeableIdle.ALONE_NS),
-                    null);
+                    null, connect(directory, EXTERNAL_TIMEOUT_MS, null), directory, Waits.of(config, null));
         }
         Path directory = config.directory();
         if (directory == null) {
@@ -156,10 +155,11 @@ public final class DriverHandle implements AutoCloseable {
         SocketWait sockets = config.threads() == DriverThreads.DEDICATED ? null : SocketWait.open();
         MediaDriver driver = null;
         try {
-            WakeableIdle idle = new WakeableIdle(config.idleMode(), WakeableIdle.ALONE_NS, sockets);
-            driver = launch(config, directory, idle, sockets);
-            Aeron aeron = connect(directory, EMBEDDED_TIMEOUT_MS, driver.sharedAgentInvoker());
-            return new DriverHandle(driver, aeron, directory, idle, sockets);
+            Waits waits = Waits.of(config, sockets);
+            driver = launch(config, directory, waits);
+            AgentInvoker invoker = driver.sharedAgentInvoker();
+            AgentInvoker awaited = invoker == null ? null : waits.resolver().awaited(invoker, errorHandler());
+            return new DriverHandle(driver, connect(directory, EMBEDDED_TIMEOUT_MS, awaited), directory, waits);
         } catch (RuntimeException failed) {
             CloseHelper.quietCloseAll(driver, sockets);
             throw failed;
@@ -174,8 +174,8 @@ public final class DriverHandle implements AutoCloseable {
         return directory;
     }
 
-    private static MediaDriver launch(
-            DriverConfig config, Path directory, WakeableIdle idle, @Nullable SocketWait sockets) {
+    private static MediaDriver launch(DriverConfig config, Path directory, Waits waits) {
+        SocketWait sockets = waits.sockets();
         int receiveLength = socketBufferLength(RMEM_MAX, config.socketBufferLength());
         MediaDriver.Context context = new MediaDriver.Context()
                 .aeronDirectoryName(directory.toString())
@@ -185,9 +185,9 @@ public final class DriverHandle implements AutoCloseable {
                 // To touch the 3,000 pages of a client's streams when it comes would hold up everybody else for 30 ms.
                 .termBufferSparseFile(true)
                 .threadingMode(threadingMode(config.threads()))
-                .sharedIdleStrategy(idle)
+                .sharedIdleStrategy(waits.idle())
                 .conductorIdleStrategy(IdleMode.BACKOFF.newStrategy())
-                .asyncExecutorIdleStrategy(new BackoffIdleStrategy(0, 0, MIN_RESOLVER_PARK_NS, MAX_RESOLVER_PARK_NS))
+                .asyncExecutorIdleStrategy(waits.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
                 .receiverIdleStrategy(config.idleMode().newStrategy())
                 .socketRcvbufLength(receiveLength)
@@ -345,12 +345,14 @@ public final class DriverHandle implements AutoCloseable {
                 break;
             }
         }
+        resolver.onCommandsRead(commands.consumerPosition());
         return work;
     }
 
     /** Closes the client, and the driver if it is ours, once it has sent what it was given. Idempotent. */
     @Override
     public void close() {
+        resolver.endRest();
         for (int turn = 0; turn < LAST_TURNS && !aeron.isClosed() && doWork() > 0; turn++) {
             Thread.onSpinWait();
         }

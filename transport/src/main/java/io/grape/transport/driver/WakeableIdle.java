@@ -47,6 +47,8 @@ public final class WakeableIdle implements IdleStrategy {
     private volatile long restNs;
     private volatile boolean parksAlone = true;
     private BooleanSupplier unseen = () -> false;
+    private BooleanSupplier maySleep = () -> false;
+    private long sleepNs;
     private boolean seesAll = true;
     private boolean resting;
     private int workTurns;
@@ -95,6 +97,23 @@ public final class WakeableIdle implements IdleStrategy {
      */
     public void restsFor(long parkNs) {
         restNs = parkNs;
+    }
+
+    /** Ends long parks for good, so that the thread notices soon that it is to end. */
+    public void endRest() {
+        restNs = WOKEN_NS;
+        wake();
+    }
+
+    /**
+     * Lets a thread that rests on its sockets wait for another time while nothing is due.
+     *
+     * @param parkNs longest wait then, nanoseconds
+     * @param when asked by the idling thread before each rest
+     */
+    public void sleepsFor(long parkNs, BooleanSupplier when) {
+        sleepNs = parkNs;
+        maySleep = when;
     }
 
     /**
@@ -182,7 +201,8 @@ public final class WakeableIdle implements IdleStrategy {
     private void park() {
         SocketWait waitedFor = sockets;
         if (waitedFor != null && !parksAlone) {
-            waitedFor.await(resting ? restNs : WOKEN_NS);
+            long atRestNs = resting && maySleep.getAsBoolean() ? sleepNs : restNs;
+            waitedFor.await(resting ? atRestNs : WOKEN_NS);
             return;
         }
         long longestRestNs = seesAll ? restNs : Math.min(restNs, WOKEN_NS);

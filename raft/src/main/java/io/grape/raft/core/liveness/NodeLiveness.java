@@ -123,6 +123,12 @@ public final class NodeLiveness {
         return sentNs[i] == Long.MIN_VALUE || nowNs - sentNs[i] >= intervalNs;
     }
 
+    /** Returns whether a frame will be due to a peer within half an interval. */
+    @HotPath
+    public boolean isFrameDueSoon(int i, long nowNs) {
+        return isFrameDue(i, nowNs + intervalNs / 2);
+    }
+
     /** Notes a frame of heartbeats, perhaps without any, that was sent to a peer. */
     @HotPath
     public void frameSent(int i, long nowNs) {
