@@ -194,10 +194,7 @@ final class Assembly {
                 .agent(replicas.requests(replies(registry)), HandoffLimits.DEFAULT, link);
         link.chunksGoTo(ingress::onChunk);
         ProgressTimer progress = instruments.progress(views(parts, table), groups::serves);
-        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, isForced());
-        waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
-        waiting.appliesOf(table);
-        waiting.sleepWhen(consensus::allRest, config.timing().heartbeatMs());
+        NodeThreads waiting = waiting(transport, consensus, journal, force);
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
         run(upkeep.agent(), NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
@@ -209,12 +206,9 @@ final class Assembly {
                 progress,
                 JournalMaintenance.of(journal, table),
                 instruments.counters(journal, registry, transport, clock));
-        List<Agent> pipeline = new ArrayList<>(List.of(
-                ingress,
-                link,
-                consensus,
-                new AfterWrites(followers, journal::writtenPosition, clock),
-                GroupParts.compaction(parts, clock)));
+        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, consensus));
+        pipeline.add(new AfterWrites(followers, journal::writtenPosition, clock));
+        pipeline.add(GroupParts.compaction(parts, clock));
         pipeline.addAll(replicas.agents(consensus, link));
         pipeline.add(new ActivityWatch(activity, journal::writtenPosition, query::searched, clock));
         run(NodeThreads.together("pipeline", pipeline), waiting.pipeline());
@@ -224,6 +218,14 @@ final class Assembly {
                 ingressMetrics(registry, sessions, ingress, transport),
                 new RoutedShards(groups, clusterState(parts.getFirst()), upkeep.upkeep())));
         return consensus.status();
+    }
+
+    private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
+        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, isForced());
+        waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
+        waiting.appliesOf(consensus.groups());
+        waiting.sleepWhen(consensus::allRest, config.timing().heartbeatMs());
+        return waiting;
     }
 
     private static List<RaftGroup> rafts(List<GroupParts> parts) {

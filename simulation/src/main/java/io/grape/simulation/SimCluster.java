@@ -55,7 +55,6 @@ final class SimCluster {
     private final FaultScript script;
     private final Trace trace;
     private final long[] supervisorAtNs;
-    private final @Nullable String[] lastRole;
     private int nextFault;
     private long membersAtNs;
     private long steps;
@@ -78,7 +77,6 @@ final class SimCluster {
         this.config = config;
         this.groups = config.groupCapacity() + 1;
         this.supervisorAtNs = new long[config.allNodes()];
-        this.lastRole = new String[config.allNodes() * groups];
         this.isAbsent = new boolean[config.allNodes()];
         NodeSettings settings = new NodeSettings(
                 config.allNodes(),
@@ -320,7 +318,7 @@ final class SimCluster {
         FaultException fault = turn(node);
         // What the process did before the fault in this turn has happened, and may have been told to others.
         checker.afterTurn(nodeId);
-        traceRole(node);
+        trace.addRoles(node, groups);
         if (fault != null) {
             trace.add(() -> "node " + nodeId + " stops: " + fault.getMessage());
             node.crash(false);
@@ -339,25 +337,6 @@ final class SimCluster {
                 throw violation;
             }
             throw new Violation(Violation.Rule.NODE_FAILURE, String.valueOf(broken.getMessage()), broken);
-        }
-    }
-
-    private void traceRole(SimNode node) {
-        if (trace.isOn()) {
-            for (int groupId = 0; groupId < groups; groupId++) {
-                traceRole(node, groupId);
-            }
-        }
-    }
-
-    private void traceRole(SimNode node, int groupId) {
-        RaftGroup raft = node.raft(groupId);
-        String role =
-                "node " + node.nodeId() + " is " + raft.role() + " of group " + groupId + " in term " + raft.term();
-        if (!role.equals(lastRole[node.nodeId() * groups + groupId])) {
-            lastRole[node.nodeId() * groups + groupId] = role;
-            trace.add(() -> role + ", log to " + raft.lastIndex() + ", commit " + raft.commitIndex() + ": "
-                    + raft.roleReason());
         }
     }
 

@@ -1,7 +1,11 @@
 package io.grape.simulation;
 
+import io.grape.raft.core.RaftGroup;
+import io.grape.simulation.node.SimNode;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
@@ -10,6 +14,7 @@ final class Trace {
     private static final int LINES = 400;
     private static final long MS = 1_000_000;
 
+    private final Map<Integer, String> lastRoles = new HashMap<>();
     private final boolean isOn;
     private final NanoClock clock;
     private final ArrayDeque<String> lines = new ArrayDeque<>();
@@ -17,10 +22,6 @@ final class Trace {
     Trace(boolean isOn, NanoClock clock) {
         this.isOn = isOn;
         this.clock = clock;
-    }
-
-    boolean isOn() {
-        return isOn;
     }
 
     void add(Supplier<String> line) {
@@ -36,5 +37,18 @@ final class Trace {
 
     List<String> lines() {
         return List.copyOf(lines);
+    }
+
+    /** Notes each of a node's groups in which it has another role or term than the last time, if lines are kept. */
+    void addRoles(SimNode node, int groups) {
+        for (int groupId = 0; isOn && groupId < groups; groupId++) {
+            RaftGroup raft = node.raft(groupId);
+            String role =
+                    "node " + node.nodeId() + " is " + raft.role() + " of group " + groupId + " in term " + raft.term();
+            if (!role.equals(lastRoles.put(node.nodeId() * groups + groupId, role))) {
+                add(() -> role + ", log to " + raft.lastIndex() + ", commit " + raft.commitIndex() + ": "
+                        + raft.roleReason());
+            }
+        }
     }
 }
