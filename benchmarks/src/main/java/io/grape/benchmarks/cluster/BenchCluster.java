@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Node processes on loopback for a benchmark, with the heap and the collector of {@code ./grape}. One thread. */
@@ -209,6 +210,8 @@ public final class BenchCluster implements AutoCloseable {
     public long awaitLinked(Duration patience) {
         long[] busyNs = {System.nanoTime()};
         Await.until("the graphs to be complete", patience, () -> {
+            // To ask takes processors from those who link, and how long they need is a figure.
+            LockSupport.parkNanos(LINKED_AFTER_NS / 40);
             try {
                 if (sum(scrape(), "grape_index_tail_points") > 0) {
                     busyNs[0] = System.nanoTime();

@@ -26,11 +26,16 @@ public final class Scrape {
      * @throws IOException if it does not answer
      */
     public static Scrape of(String endpoint) throws IOException {
+        return parse(page(endpoint, "/metrics"));
+    }
+
+    /** As {@link #of}, for the text of any page. */
+    public static String page(String endpoint, String path) throws IOException {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + endpoint + "/metrics"))
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + endpoint + path))
                     .timeout(TIMEOUT)
                     .build();
-            return parse(client.send(request, BodyHandlers.ofString()).body());
+            return client.send(request, BodyHandlers.ofString()).body();
         } catch (InterruptedException wakeUp) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while " + endpoint + " was asked", wakeUp);

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.growth;
 
+import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.client.CollectionInfo;
@@ -76,9 +77,10 @@ final class Foreground {
     Seen until(BooleanSupplier ended) {
         AtomicReference<Outcome> written = new AtomicReference<>();
         AtomicBoolean stop = new AtomicBoolean();
-        Thread writer = new Thread(() -> written.set(writes.until(stop::get)), "writes");
+        Thread writer =
+                new Thread(() -> written.set(ClientPriority.whileSending(() -> writes.until(stop::get))), "writes");
         writer.start();
-        Outcome searched = searches.until(ended);
+        Outcome searched = ClientPriority.whileSending(() -> searches.until(ended));
         stop.set(true);
         try {
             writer.join();

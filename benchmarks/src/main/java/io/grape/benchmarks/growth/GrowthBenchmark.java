@@ -2,6 +2,7 @@ package io.grape.benchmarks.growth;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Wanted;
+import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.growth.Foreground.Seen;
@@ -59,7 +60,8 @@ public final class GrowthBenchmark {
             Column.higher("points/s", 0),
             Column.lower("seconds", 1),
             new Column("shards sealed", 0),
-            Column.lower("sealed ms, mean", 1));
+            Column.lower("sealed p50 ms", 1),
+            Column.lower("sealed p99 ms", 1));
 
     private final Settings settings;
     private final BenchCluster cluster;
@@ -132,6 +134,7 @@ public final class GrowthBenchmark {
                     new Foreground(client, collection, settings.points(), settings.searches(), settings.writes());
             ingest(client, collection, foreground);
             cluster.awaitLinked(PATIENCE); // or the phase before, which the others are compared with, would be slower
+            ClientPriority.ofPollers(users);
             say("points are there; the phase before begins");
             stretch(foreground, settings.seconds() / 2); // warms up
             row("before", stretch(foreground, settings.seconds()));
@@ -195,11 +198,11 @@ public final class GrowthBenchmark {
 
     private void change(String name, Foreground foreground, GrapeClient operator, List<Step> steps) throws IOException {
         Seen all = Seen.NOTHING;
+        var _ = data.look();
         for (Step step : steps) {
-            MovedData.Sums before = data.look();
             Seen seen = step(step, foreground, operator);
             row(step.name(), seen);
-            moved(step.name(), data.look().minus(before), seen.searches().seconds());
+            moved(step.name(), data.look(), seen.searches().seconds());
             all = all.plus(seen);
         }
         row(name + ", all of it", all);
@@ -226,15 +229,16 @@ public final class GrowthBenchmark {
         return seen;
     }
 
-    private void moved(String name, MovedData.Sums sums, double seconds) {
+    private void moved(String name, MovedData.Moved sums, double seconds) {
         moved.row(
                 name,
                 sums.bytes() / (1 << 20),
                 sums.bytes() / (1 << 20) / seconds,
                 sums.bytes() / (Float.BYTES * DIMENSION) / seconds,
                 seconds,
-                sums.seals(),
-                sums.meanSealedMillis());
+                (double) sums.sealedNs().getTotalCount(),
+                sums.sealedMillis(50),
+                sums.sealedMillis(99));
     }
 
     private void join(GrapeClient operator) throws IOException {
@@ -391,6 +395,7 @@ public final class GrowthBenchmark {
                 copy.bytes() / (double) (Float.BYTES * DIMENSION) / copy.seconds(),
                 copy.seconds(),
                 0.0,
-                0.0);
+                Double.NaN,
+                Double.NaN);
     }
 }

@@ -3,6 +3,7 @@ package io.grape.benchmarks.system;
 import io.grape.benchmarks.cluster.Background;
 import io.grape.benchmarks.cluster.Background.Ended;
 import io.grape.benchmarks.cluster.BenchCluster;
+import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.Machine;
@@ -19,7 +20,6 @@ import io.grape.client.SearchResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardTable;
-import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -42,13 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlatTail {
     private static final int PACED_POINTS_PER_SECOND = 1_000;
-    /**
-     * Of the client that measures, as of the threads of nodes that it waits for. With less it would queue behind their compilers and
-     * builders, which a client on another machine does not, and that would count as the store's latency.
-     */
-    private static final int NICE = -10;
-
-    private static final String POLLING_THREAD = "grape-client";
     private static final int VICTIM = 3;
     private static final int MOST_ATTEMPTS = 500;
     private static final int AGAIN_MS = 2;
@@ -121,8 +114,7 @@ final class FlatTail {
                         "phases",
                         "each begins with every point in a graph; but for the recovery, before which " + MISSED
                                 + " points are written that the node missed");
-        boolean isFirst = ThreadPriority.setOf(POLLING_THREAD, NICE) > 0;
-        report.fact("nice value of the client that measures", isFirst ? Integer.toString(NICE) : "unchanged");
+        ClientPriority.ofPollers(report);
         search(2_000_000_000L, settings.seconds() / 4); // warms up
         phase(report, progress, "idle", null);
         for (String time : List.of("", ", again")) {
@@ -167,13 +159,7 @@ final class FlatTail {
     }
 
     private Outcome search(long first, double seconds) {
-        // For no longer: threads and processes that are started inherit it.
-        ThreadPriority.add(NICE);
-        try {
-            return loop(first).run(seconds);
-        } finally {
-            ThreadPriority.reset();
-        }
+        return ClientPriority.whileSending(() -> loop(first).run(seconds));
     }
 
     private OpenLoop loop(long first) {

@@ -1,0 +1,32 @@
+package io.grape.benchmarks.cluster;
+
+import io.grape.benchmarks.report.Report;
+import io.grape.vectors.priority.ThreadPriority;
+import java.util.function.Supplier;
+
+/**
+ * Gives a client that measures the priority of those threads of nodes that it waits for. With less it would queue behind their compilers and
+ * builders, which a client on another machine does not, and that would count as the store's latency.
+ */
+public final class ClientPriority {
+    private static final int NICE = -10;
+    private static final String POLLING_THREAD = "grape-client";
+
+    private ClientPriority() {}
+
+    /** Raises the polling threads of the clients that are open now, and says in a report whether the system allowed it. */
+    public static void ofPollers(Report report) {
+        boolean isFirst = ThreadPriority.setOf(POLLING_THREAD, NICE) > 0;
+        report.fact("nice value of the client that measures", isFirst ? Integer.toString(NICE) : "unchanged");
+    }
+
+    /** Raises the calling thread while it sends, and for no longer: threads and processes that it starts inherit the value. */
+    public static <T> T whileSending(Supplier<T> sending) {
+        ThreadPriority.add(NICE);
+        try {
+            return sending.get();
+        } finally {
+            ThreadPriority.reset();
+        }
+    }
+}
