@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class HandoffDuty implements InboundDuty {
     private static final Logger LOG = LoggerFactory.getLogger(HandoffDuty.class);
-    /** Between two looks, and as long again for every {@value #SHARDS_A_LOOK} shards that are on their way. */
+    /**
+     * Between two looks, and as long again for every {@value #SHARDS_A_LOOK} shards that are looked at. Those that writes wait for have looks of
+     * their own in between: they are few, and have seven steps to go.
+     */
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int SHARDS_A_LOOK = 8;
@@ -67,7 +70,9 @@ public final class HandoffDuty implements InboundDuty {
     /** By shard, the migration that somebody wants ended; the next one of the shard is another matter, whoever began it. */
     private final Map<Integer, Long> givenUp = new HashMap<>();
 
+    private final Set<Integer> sealed = new HashSet<>();
     private long lookedNs;
+    private long lookedAtAllNs;
     private boolean looked;
     private volatile long alarms;
 
@@ -147,25 +152,32 @@ public final class HandoffDuty implements InboundDuty {
     public int doWork(long nowNs) {
         boolean idle =
                 wishes.isEmpty() && live.isEmpty() && cluster.liveMigrations().isEmpty();
-        long pauseNs = LOOK_NS * (1 + live.size() / SHARDS_A_LOOK);
-        if (idle || (looked && nowNs - lookedNs < pauseNs)) {
+        if (idle) {
             return 0;
         }
-        return look(nowNs);
+        boolean areAllDue = !looked || nowNs - lookedAtAllNs >= pauseNs(live.size());
+        boolean areSealedDue = !sealed.isEmpty() && nowNs - lookedNs >= pauseNs(sealed.size());
+        return areAllDue || areSealedDue ? look(nowNs, areAllDue) : 0;
     }
 
-    private int look(long nowNs) {
+    @HotPath
+    private static long pauseNs(int shards) {
+        return LOOK_NS * (1 + shards / SHARDS_A_LOOK);
+    }
+
+    private int look(long nowNs, boolean atAll) {
         looked = true;
         lookedNs = nowNs;
+        lookedAtAllNs = atAll ? nowNs : lookedAtAllNs;
         int work = wishes.isEmpty() ? 0 : bringOnWishes(nowNs);
         List<MigrationTable.Entry> before = live;
         live = cluster.liveMigrations();
         if (!live.equals(before)) {
             forgetFinished(before, nowNs);
         }
-        waves.look(nowNs, meter.throttle().part() < 1);
+        waves.look(nowNs, meter.throttle().clients());
         for (MigrationTable.Entry entry : live) {
-            work += bringOn(entry, nowNs);
+            work += atAll || sealed.contains(entry.shard()) ? bringOn(entry, nowNs) : 0;
         }
         return work + proposals.flush();
     }
@@ -177,6 +189,7 @@ public final class HandoffDuty implements InboundDuty {
             if (!going.contains(entry.shard())) {
                 copies.end(entry.shard());
                 sent.remove(entry.shard());
+                sealed.remove(entry.shard());
                 givenUp.remove(entry.shard());
                 room.giveBack(entry.shard());
                 peers.forget(entry);
@@ -241,6 +254,9 @@ public final class HandoffDuty implements InboundDuty {
         }
         if (isWaiting && step != HandoffStep.ALARM) {
             waves.saw(entry.migration().source());
+            sealed.add(entry.shard());
+        } else {
+            sealed.remove(entry.shard());
         }
         if (step != HandoffStep.COPY) {
             copies.end(entry.shard());

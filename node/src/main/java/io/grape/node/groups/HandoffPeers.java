@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What is told is what the group's log made of the shard, so it is true of some moment whoever hears it and whenever; who acts on one that is
  * old proposes what does not apply any more. A view is of one migration, so none outlives it. Where every node holds every group
- * nothing is sent. At most a view a millisecond leaves for each shard that moves, and one in a hundred while nothing happens.
+ * nothing is sent. At most a view a millisecond leaves for each shard that moves, and ever fewer while nothing happens.
  *
  * <p>Thread: the inbound agent's.
  */
@@ -36,7 +36,10 @@ final class HandoffPeers {
     /** What was lost on its way is told again, and an index that rises alone is worth no more. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The same, where a node could not be sent to just now. */
+    /** That doubles while nothing changes: fifty shards may wait for their wave for many seconds. */
+    private static final long LONGEST_AGAIN_NS = 8 * AGAIN_NS;
+
+    /** In its place, where a node could not be sent to just now. */
     private static final long UNSENT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final HostedGroups groups;
@@ -57,7 +60,7 @@ final class HandoffPeers {
 
     private record Heard(long migrationId, long term, SeenShard seen) {}
 
-    private record Told(long migrationId, ShardViews views, long againNs) {}
+    private record Told(long migrationId, ShardViews views, long againNs, long pauseNs) {}
 
     HandoffPeers(HostedGroups groups, ClusterState cluster, PeerSender peers) {
         this.groups = groups;
@@ -113,12 +116,12 @@ final class HandoffPeers {
         Place place = new Place(groupId, entry.shard());
         long id = entry.migration().migrationId();
         Told last = told.get(place);
-        boolean isTold = last != null
-                && last.migrationId() == id
-                && last.views().equals(seen.views())
-                && nowNs - last.againNs() < 0;
-        if (isTold) {
-            return;
+        long pauseNs = AGAIN_NS;
+        if (last != null && last.migrationId() == id && last.views().equals(seen.views())) {
+            if (nowNs - last.againNs() < 0) {
+                return;
+            }
+            pauseNs = Math.min(2 * last.pauseNs(), LONGEST_AGAIN_NS);
         }
         int length =
                 encode(entry, groupId, seen, group.status().term(), seen.views().encode());
@@ -126,7 +129,8 @@ final class HandoffPeers {
         for (int node : outside) {
             isSent &= peers.send(node, buffer, 0, length);
         }
-        told.put(place, new Told(id, seen.views(), nowNs + (isSent ? AGAIN_NS : UNSENT_NS)));
+        told.put(
+                place, new Told(id, seen.views(), nowNs + (isSent ? pauseNs : UNSENT_NS), isSent ? pauseNs : AGAIN_NS));
     }
 
     /** The other nodes without a replica of a group: asked for each shard at each look, and another answer with another table only. */

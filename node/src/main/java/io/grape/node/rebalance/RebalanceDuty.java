@@ -63,6 +63,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
     private final RebalanceReplies replies = new RebalanceReplies();
     private final Map<Integer, Long> askedNs = new HashMap<>();
     private final RunPace pace = new RunPace();
+    private final MoveWindow window = new MoveWindow();
     private final AwaitedWishes<RebalanceRun> asked = new AwaitedWishes<>();
     private long nowNs;
     private long lookedNs;
@@ -146,6 +147,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
 
     private int carryOut(RebalanceRun run) {
         RunProgress progress = progress(run);
+        window.saw(run.runId(), progress.count(MoveState.DONE), nowNs);
         pace.saw(run, progress, this::bytesHeld, nowNs);
         if (progress.isOver() && nowNs - endProposedNs >= AGAIN_NS) {
             LOG.info(
@@ -169,8 +171,8 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
 
     private RunProgress progress(RebalanceRun run) {
         ShardTable table = groups.router().table();
-        RunProgress.Together most =
-                new RunProgress.Together(settings.limits().maxMoving(table.shardCount()), settings.mostBytes());
+        int atATime = Math.min(window.size(), settings.limits().maxMoving(table.shardCount()));
+        RunProgress.Together most = new RunProgress.Together(atATime, settings.mostBytes());
         List<Integer> owners = cluster.replicas().owners(table);
         return RunProgress.of(run, table, owners, cluster.migrations(), most, figures.underReplicated() == 0);
     }

@@ -16,6 +16,9 @@ public final class HandoffThrottle {
     /** Fewer requests in an interval say nothing. */
     public static final long LEAST_REQUESTS = 50;
 
+    /** Intervals with few requests after which clients are gone: those that wait for an election get no answers either. */
+    static final int QUIET_INTERVALS = 5;
+
     private static final double NS_PER_S = 1e9;
     private static final int LOWEST_PART = 64;
     private static final double REGAINED_PART = 1.0 / 8;
@@ -27,6 +30,17 @@ public final class HandoffThrottle {
     private volatile double bytesPerS;
     private volatile double baselineNs;
     private volatile long halvings;
+    private volatile int quietIntervals = QUIET_INTERVALS;
+
+    /** How clients of the node fare. */
+    public enum Clients {
+        /** There are too few requests to tell. */
+        NONE,
+        /** They wait no longer than usual, or nobody knows what is usual. */
+        SERVED,
+        /** They wait longer than usual, or did a moment ago. */
+        WAITING
+    }
 
     /** Tokens of one direction. One thread. */
     private final class Bucket {
@@ -99,6 +113,7 @@ public final class HandoffThrottle {
      */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     public void measured(long p99Ns, long requests, boolean isHandingOver) {
+        quietIntervals = requests >= LEAST_REQUESTS ? 0 : Math.min(quietIntervals + 1, QUIET_INTERVALS);
         if (!isHandingOver) {
             bytesPerS = mostBytesPerS;
             if (requests >= LEAST_REQUESTS) {
@@ -113,6 +128,14 @@ public final class HandoffThrottle {
         } else {
             bytesPerS = Math.min(mostBytesPerS, bytesPerS + mostBytesPerS * REGAINED_PART);
         }
+    }
+
+    /** Returns how clients fared lately. Any thread. */
+    public Clients clients() {
+        if (part() < 1) {
+            return Clients.WAITING;
+        }
+        return quietIntervals < QUIET_INTERVALS ? Clients.SERVED : Clients.NONE;
     }
 
     /** Returns the rate now, bytes a second. Any thread. */

@@ -3,6 +3,7 @@ package io.grape.shards.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.shards.handoff.HandoffThrottle.Clients;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -88,5 +89,19 @@ class HandoffThrottleTest {
         assertThat(small.takeOut(1, 1000 * MS)).isFalse();
         assertThat(small.takeOut(CHUNK, 8000 * MS)).isTrue();
         assertThatThrownBy(() -> new HandoffThrottle(1, 0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void clientsThatGetNoAnswersForAMomentAreNotGone() {
+        HandoffThrottle fresh = new HandoffThrottle(1 << 20, 0);
+        assertThat(fresh.clients()).isEqualTo(Clients.NONE);
+        fresh.measured(1_000, HandoffThrottle.LEAST_REQUESTS, false);
+        for (int i = 0; i < HandoffThrottle.QUIET_INTERVALS; i++) {
+            assertThat(fresh.clients()).isEqualTo(Clients.SERVED);
+            fresh.measured(0, 0, true);
+        }
+        assertThat(fresh.clients()).isEqualTo(Clients.NONE);
+        fresh.measured(2_000, HandoffThrottle.LEAST_REQUESTS, true);
+        assertThat(fresh.clients()).isEqualTo(Clients.WAITING);
     }
 }
