@@ -27,6 +27,15 @@ final class PostgresStore implements Store {
     private final boolean isAngular;
     private final String version;
 
+    /** The server runs, and has no pgvector: many a machine has such a one on its PATH. */
+    static final class NoVectorsException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoVectorsException(Path programs) {
+            super("the PostgreSQL in " + programs + " has no pgvector");
+        }
+    }
+
     private PostgresStore(ServerProcess server, String url, boolean isAngular, String version) {
         this.server = server;
         this.url = url;
@@ -72,12 +81,24 @@ final class PostgresStore implements Store {
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=grape&reWriteBatchedInserts=true";
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
+            if (!hasVectors(statement)) {
+                throw new NoVectorsException(programs);
+            }
             statement.execute("CREATE EXTENSION vector");
             statement.execute("CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + dimension + "))");
             return new PostgresStore(server, url, isAngular, version(statement));
+        } catch (NoVectorsException absent) {
+            server.close();
+            throw absent;
         } catch (SQLException refused) {
             server.close();
             throw new IOException(refused);
+        }
+    }
+
+    private static boolean hasVectors(Statement statement) throws SQLException {
+        try (ResultSet row = statement.executeQuery("SELECT 1 FROM pg_available_extensions WHERE name = 'vector'")) {
+            return row.next();
         }
     }
 

@@ -114,6 +114,9 @@ public final class StoresBenchmark {
             try (Store store = each.getValue().in(own)) {
                 report.fact(store.name(), store.settings());
                 measure(store);
+            } catch (PostgresStore.NoVectorsException absent) {
+                say(absent.getMessage() + "; it is left out");
+                report.fact("left out", String.valueOf(absent.getMessage()));
             }
             Directories.remove(own);
         }
