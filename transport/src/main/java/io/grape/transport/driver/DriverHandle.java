@@ -345,7 +345,10 @@ public final class DriverHandle implements AutoCloseable {
                 break;
             }
         }
-        resolver.onCommandsRead(commands.consumerPosition());
+        // A client that has timed out closes itself in its turn, and unmaps the commands.
+        if (!aeron.isClosed()) {
+            resolver.onCommandsRead(commands.consumerPosition());
+        }
         return work;
     }
 
