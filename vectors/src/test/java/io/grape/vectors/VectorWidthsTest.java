@@ -1,9 +1,12 @@
 package io.grape.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.kernel.Species;
 import java.io.BufferedReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -17,15 +20,16 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * The tests of kernels, codes and graphs on machines with narrower vectors: the width is fixed when a JVM starts, so each has a
- * process of its own. This process has the width of the machine.
+ * The tests of kernels, codes and graphs at the other widths: the width is fixed when a JVM starts, so each has a
+ * process of its own. One that the machine lacks is computed lane by lane, which tests our loops and not what a compiler makes of them.
  */
 class VectorWidthsTest {
     private static final String DONE = "@done ";
 
     @ParameterizedTest
-    @ValueSource(ints = {128, 256})
+    @ValueSource(ints = {128, 256, 512})
     void kernelsCodesAndGraphsHold(int bits) throws Exception {
+        assumeTrue(bits != Kernels.vectorBytes() * Byte.SIZE, "the tests of this process have that width");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -33,15 +37,16 @@ class VectorWidthsTest {
                 command.add(flag);
             }
         }
-        command.addAll(List.of("-Xmx512m", "-XX:MaxVectorSize=" + bits / Byte.SIZE, "-cp"));
+        command.addAll(
+                List.of("-Xmx512m", "-XX:MaxVectorSize=" + bits / Byte.SIZE, "-Dgrape.vector.bits=" + bits, "-cp"));
         command.addAll(List.of(System.getProperty("java.class.path"), Child.class.getName()));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (BufferedReader lines = process.inputReader()) {
             List<String> said = lines.lines().toList();
-            // A machine without such vectors takes the widest that it has.
+
             assertThat(said)
                     .as("tests run, tests failed, bits")
-                    .anyMatch(line -> line.matches(".*" + DONE + "[1-9]\\d* 0 \\d+"));
+                    .anyMatch(line -> line.matches(".*" + DONE + "[1-9]\\d* 0 " + bits));
         } finally {
             process.destroyForcibly().waitFor();
         }
@@ -70,7 +75,7 @@ class VectorWidthsTest {
                     + " "
                     + summary.getSummary().getTotalFailureCount()
                     + " "
-                    + jdk.incubator.vector.FloatVector.SPECIES_PREFERRED.vectorBitSize());
+                    + Species.of(float.class).vectorBitSize());
         }
     }
 }

@@ -13,7 +13,7 @@ import jdk.incubator.vector.VectorSpecies;
  * so that the folds of several rows overlap.
  */
 public final class LaneSum {
-    static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
+    static final VectorSpecies<Float> SPECIES = Species.of(float.class);
 
     private static final int LANES = SPECIES.length();
     private static final VectorShuffle<Float> BY_8 = shuffle(8);

@@ -14,7 +14,8 @@ import jdk.incubator.vector.VectorSpecies;
  * lanes and multiplied there; two products fit a lane, and are widened to 32 bits.
  */
 final class PanamaByteKernel implements ByteKernel {
-    private static final VectorSpecies<Byte> BYTES = ByteVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Byte> BYTES = Species.of(byte.class);
+    private static final VectorSpecies<Integer> INTS = Species.of(int.class);
     private static final int STEP = BYTES.vectorByteSize();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
@@ -27,7 +28,7 @@ final class PanamaByteKernel implements ByteKernel {
             long row1 = row0 + strideBytes;
             long row2 = row1 + strideBytes;
             long row3 = row2 + strideBytes;
-            IntVector sum0 = IntVector.zero(IntVector.SPECIES_PREFERRED);
+            IntVector sum0 = IntVector.zero(INTS);
             IntVector sum1 = sum0;
             IntVector sum2 = sum0;
             IntVector sum3 = sum0;
@@ -59,7 +60,7 @@ final class PanamaByteKernel implements ByteKernel {
             int[] squares) {
         for (int row = 0; row < rowCount; row++) {
             long at = rowsOffset + (long) row * strideBytes;
-            IntVector dot = IntVector.zero(IntVector.SPECIES_PREFERRED);
+            IntVector dot = IntVector.zero(INTS);
             IntVector square = dot;
             for (int i = 0; i < strideBytes; i += STEP) {
                 ShortVector q = load(query, i);

@@ -15,8 +15,8 @@ import jdk.incubator.vector.VectorSpecies;
  * up in different lanes is folded at the end.
  */
 final class PanamaFastScan implements FastScan {
-    private static final VectorSpecies<Byte> BYTES = ByteVector.SPECIES_PREFERRED;
-    private static final VectorSpecies<Short> SHORTS = ShortVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Byte> BYTES = Species.of(byte.class);
+    private static final VectorSpecies<Short> SHORTS = Species.of(short.class);
     private static final int STEP = BYTES.vectorByteSize();
     private static final int TURNS = 4;
     private static final int LANES = SHORTS.length();

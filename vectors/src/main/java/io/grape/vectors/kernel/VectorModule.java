@@ -20,7 +20,9 @@ final class VectorModule {
     private static final String SUPPORT_PACKAGE = "jdk.internal.vm.vector";
     private static final int LEAST_BITS = 64;
     private static final int UNKNOWN = 0;
-    private static final int BITS = findBits();
+
+    /** Tests name a width that the machine lacks: the JDK then computes lane by lane, slowly and with the same results. */
+    private static final int BITS = Integer.getInteger("grape.vector.bits", findBits());
 
     private VectorModule() {}
 
@@ -67,7 +69,7 @@ final class VectorModule {
 
     private static int findBits() {
         if (!isExported(SUPPORT_PACKAGE)) {
-            return isInBootLayer() ? PanamaKernel.bits() : UNKNOWN;
+            return isInBootLayer() ? Species.bitsOfMachine() : UNKNOWN;
         }
         try {
             MethodHandle lanes = MethodHandles.lookup()
@@ -86,7 +88,7 @@ final class VectorModule {
         } catch (Error failed) {
             throw failed;
         } catch (Throwable unknown) {
-            return isInBootLayer() ? PanamaKernel.bits() : UNKNOWN;
+            return isInBootLayer() ? Species.bitsOfMachine() : UNKNOWN;
         }
     }
 

@@ -1,12 +1,13 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /** Scores many points for one vector. */
 public final class CentreScores {
-    private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Float> FLOATS = Species.of(float.class);
     private static final int LANES = FLOATS.length();
 
     /** Points of a turn of the loop: four sums at once, so that none waits for the one before. */

@@ -1,5 +1,6 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.segment.AddressSpace;
 import java.nio.ByteOrder;
@@ -15,7 +16,8 @@ import jdk.incubator.vector.VectorSpecies;
  * shifted to one has the higher ones in it, sixteen times each, and the next weight is less by that much. What overflows 16 bits on the way cancels.
  */
 public final class CodeSums {
-    private static final VectorSpecies<Short> SHORTS = ShortVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Short> SHORTS = Species.of(short.class);
+    private static final VectorSpecies<Integer> INTS = Species.of(int.class);
     private static final int STEP = SHORTS.vectorByteSize();
     private static final int NIBBLES = 4;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -67,8 +69,8 @@ public final class CodeSums {
         for (int i = 0; i < count; i += 2) {
             long first = AddressSpace.within(addresses[i] + levelOffset);
             long second = AddressSpace.within(addresses[i + 1] + levelOffset);
-            IntVector totalA = IntVector.zero(IntVector.SPECIES_PREFERRED);
-            IntVector totalB = IntVector.zero(IntVector.SPECIES_PREFERRED);
+            IntVector totalA = IntVector.zero(INTS);
+            IntVector totalB = IntVector.zero(INTS);
             for (int vector = 0; vector < vectors; vector++) {
                 ShortVector a = load(first + (long) vector * STEP);
                 ShortVector b = load(second + (long) vector * STEP);

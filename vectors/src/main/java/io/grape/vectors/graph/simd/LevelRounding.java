@@ -1,5 +1,6 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
@@ -8,7 +9,8 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** Rounds components to whole steps, by adding a number that leaves a float no bits behind the point. */
 public final class LevelRounding {
-    private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Float> SPECIES = Species.of(float.class);
+    private static final VectorSpecies<Integer> INTS = Species.of(int.class);
 
     private LevelRounding() {}
 
@@ -27,7 +29,7 @@ public final class LevelRounding {
     @HotPath
     public static int round(float[] query, int count, float perStep, float magic, int[] levels) {
         int magicBits = Float.floatToRawIntBits(magic);
-        IntVector sums = IntVector.zero(IntVector.SPECIES_PREFERRED);
+        IntVector sums = IntVector.zero(INTS);
         for (int i = 0; i < count; i += SPECIES.length()) {
             IntVector rounded = FloatVector.fromArray(SPECIES, query, i)
                     .mul(perStep)

@@ -1,5 +1,6 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
@@ -8,7 +9,7 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** Copies lists of edges without the highest bit; vectors spare the checks of single reads. */
 public final class LinkLoads {
-    private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Integer> INTS = Species.of(int.class);
 
     private LinkLoads() {}
 

@@ -1,6 +1,7 @@
 package io.grape.vectors.graph.simd;
 
 import io.grape.vectors.kernel.LaneSum;
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.segment.AddressSpace;
 import java.nio.ByteOrder;
@@ -9,7 +10,7 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** Squared distances of rows. Sums are folded in a fixed order, because edges are chosen by them, and replicas choose the same ones. */
 public final class RowDistances {
-    private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Float> SPECIES = Species.of(float.class);
     private static final int STEP = SPECIES.vectorByteSize();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 

@@ -1,5 +1,6 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
@@ -10,8 +11,8 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** Compares lower bounds of squared distances, from sums of a scan of signs, with a threshold. */
 public final class SignBounds {
-    private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
-    private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Float> FLOATS = Species.of(float.class);
+    private static final VectorSpecies<Integer> INTS = Species.of(int.class);
     private static final int LANES = FLOATS.length();
     /** As many lanes, of half the width. */
     private static final VectorSpecies<Short> SUMS =

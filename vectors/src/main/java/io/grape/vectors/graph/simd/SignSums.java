@@ -1,5 +1,6 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.segment.AddressSpace;
 import java.nio.ByteOrder;
@@ -11,8 +12,8 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** Products of signs with a query in three planes of bits, as sums of counted bits. */
 public final class SignSums {
-    private static final VectorSpecies<Long> LONGS = LongVector.SPECIES_PREFERRED;
-    private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Long> LONGS = Species.of(long.class);
+    private static final VectorSpecies<Integer> INTS = Species.of(int.class);
     private static final int STEP = LONGS.vectorByteSize();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 

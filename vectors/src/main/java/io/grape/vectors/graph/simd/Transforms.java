@@ -1,5 +1,6 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.vectors.kernel.Species;
 import io.grape.vectors.model.HotPath;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorShuffle;
@@ -7,7 +8,7 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** Sums and differences of a Walsh-Hadamard transform: of lanes within a vector, or of two vectors. */
 public final class Transforms {
-    private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Float> SPECIES = Species.of(float.class);
     private static final int LANES = SPECIES.length();
     private static final VectorShuffle<Float>[] PARTNERS = partners();
     private static final float[] SIDES = sides();
