@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * Makes the stores of collections, a directory for each collection in each group.
  *
  * <p>What the first searches can do without is done one thing after the other by one thread in the background: the id maps of
- * the stores that exist are opened or rebuilt, the kernels are compiled, and if there are no stores, one is made and
- * removed, so that the first collection does not stall the apply agent.
+ * the stores that exist are opened or rebuilt; if there are none, one is made and removed, so that the first collection does not stall the
+ * apply agent; then the kernels are compiled.
  *
  * <p>Thread: {@link #start} before the node runs, {@link #ofGroup} before, what it returns the apply agent's, {@link #open} any.
  */
@@ -107,9 +107,9 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
      */
     void started(Runnable last) {
         running = true;
-        background.execute(unlessClosing(new VectorsWarmup(directory)::warmUpKernels));
-        background.execute(builder::go);
         background.execute(unlessClosing(warmUp));
+        background.execute(unlessClosing(() -> new VectorsWarmup(directory).warmUpKernels(() -> closing)));
+        background.execute(builder::go);
         background.execute(unlessClosing(last));
     }
 
@@ -126,7 +126,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
         };
     }
 
-    /** Leaves warming up out if it has not begun, and waits for the rest: the stores and their directory are about to go. */
+    /** Breaks warming up off, and waits for the rest: the stores and their directory are about to go. */
     @Override
     public void close() {
         closing = true;

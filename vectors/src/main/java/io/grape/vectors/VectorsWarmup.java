@@ -9,6 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,6 +29,7 @@ public final class VectorsWarmup implements Runnable {
     private static final int SEGMENT_ROWS = 1024;
     private static final long EXTENT_BYTES = 1 << 20;
     private static final int POINTS = 64;
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(90);
     private static final String PREFIX = "warm-up-";
 
     private static volatile boolean withoutKernels;
@@ -68,17 +71,32 @@ public final class VectorsWarmup implements Runnable {
         withoutKernels = true;
     }
 
-    /** Has the kernels compiled. */
-    public void warmUpKernels() {
+    /**
+     * Has the kernels compiled. A JVM that cannot compile them keeps its plain loops.
+     *
+     * @param isStopped ends it early
+     */
+    public void warmUpKernels(BooleanSupplier isStopped) {
         if (withoutKernels) {
             return;
         }
+        if (!CompilerWait.hasCompiler()) {
+            Kernels.neverWarm();
+            LOGGER.warn("kernel=plain reason=\"this JVM runs without its second compiler\"");
+            return;
+        }
+        CompilerWait compiler = new CompilerWait(PATIENCE_NS, isStopped);
         try {
-            inDirectory(KernelWarmup::run);
+            inDirectory(new KernelWarmup(compiler)::run);
         } finally {
             Kernels.warmedUp();
         }
-        LOGGER.info("kernels warmed up kernel={}", Kernels.chosen().getClass().getSimpleName());
+        if (!isStopped.getAsBoolean()) {
+            LOGGER.info(
+                    "kernels warmed up kernel={} not-compiled={}",
+                    Kernels.chosen().getClass().getSimpleName(),
+                    compiler.givenUp());
+        }
     }
 
     /** Creates, fills, searches, closes and reopens a small store, and removes it. */

@@ -28,7 +28,7 @@ public final class Kernels {
     /** The kernel of this process, for any thread. */
     public static DistanceKernel chosen() {
         DistanceKernel chosen = Holder.CHOSEN;
-        if (!awaited && !vectors && chosen instanceof PanamaKernel) {
+        if (warm && !awaited && !vectors && chosen instanceof PanamaKernel) {
             vectors = true;
         }
         return chosen;
@@ -56,6 +56,11 @@ public final class Kernels {
         DistanceKernel chosen = Holder.CHOSEN;
         vectors = chosen instanceof PanamaKernel;
         warm = true;
+        awaited = false;
+    }
+
+    /** Ends a warm-up that was announced and cannot be: plain loops stay. Any thread. */
+    public static void neverWarm() {
         awaited = false;
     }
 
@@ -94,7 +99,7 @@ public final class Kernels {
 
     /** The scan of 1-bit codes of this process. */
     public static FastScan fastScan() {
-        return chosen() instanceof ScalarKernel ? new ScalarFastScan() : new PanamaFastScan();
+        return chosen() instanceof ScalarKernel || !(warm || awaited) ? new ScalarFastScan() : new PanamaFastScan();
     }
 
     static DistanceKernel choose(boolean isLoaded) {

@@ -1,5 +1,6 @@
 package io.grape.vectors.priority;
 
+import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
@@ -8,6 +9,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
@@ -64,45 +66,61 @@ public final class ThreadPriority {
 
     /** Gives the calling thread the value of its process. */
     public static void reset() {
-        if (!isOfThreads()) {
-            return;
-        }
-        try {
-            MethodHandle getPriority = function("getpriority", 2);
-            int ofProcess = (int) getPriority.invokeExact(
-                    ONE_THREAD, (int) ProcessHandle.current().pid());
-            add(ofProcess - (int) getPriority.invokeExact(ONE_THREAD, CALLER));
-        } catch (Throwable e) {
-            LOGGER.info(
-                    "thread={} keeps its priority: {}", Thread.currentThread().getName(), e.toString());
+        if (isOfThreads()) {
+            set(CALLER, 0);
         }
     }
 
     /**
      * Sets the nice value of threads that Java code cannot run on, those of the JVM itself.
      *
-     * @param name how their names begin, of which the system knows 15 characters
-     * @param value from -20 for those that go first to 19; below 0 the system may not allow it
+     * @param name  how their names begin, of which the system knows 15 characters
+     * @param steps from the value of the process; below 0 the system may not allow it
      * @return how many threads of this process have the value now
      */
-    public static int setOf(String name, int value) {
-        if (!isOfThreads()) {
-            return 0;
-        }
+    public static int setOf(String name, int steps) {
         int changed = 0;
-        try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
-            MethodHandle setPriority = function("setpriority", 3);
-            for (Path thread : (Iterable<Path>) threads::iterator) {
-                if (Files.readString(thread.resolve("comm")).startsWith(name)) {
-                    int id = Integer.parseInt(thread.getFileName().toString());
-                    changed += (int) setPriority.invokeExact(ONE_THREAD, id, value) == 0 ? 1 : 0;
-                }
+        try {
+            for (int id : idsOf(name)) {
+                changed += set(id, steps) ? 1 : 0;
             }
-        } catch (Throwable e) {
-            // A thread may end while it is looked at, and native access may be forbidden.
+        } catch (IOException e) {
             LOGGER.info("threads={} keep their priority: {}", name, e.toString());
         }
         return changed;
+    }
+
+    /** Returns the system's numbers of the threads whose names begin so, the oldest first. */
+    static List<Integer> idsOf(String name) throws IOException {
+        if (!isOfThreads()) {
+            return List.of();
+        }
+        try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+            return threads.filter(thread -> isNamed(thread, name))
+                    .map(thread -> Integer.valueOf(thread.getFileName().toString()))
+                    .toList();
+        }
+    }
+
+    private static boolean isNamed(Path thread, String name) {
+        try {
+            return Files.readString(thread.resolve("comm")).startsWith(name);
+        } catch (IOException endedMeanwhile) {
+            return false;
+        }
+    }
+
+    /** Gives a thread the value of the process and so many steps; returns whether it has that now. */
+    static boolean set(int id, int steps) {
+        try {
+            int ofProcess = (int) function("getpriority", 2)
+                    .invokeExact(ONE_THREAD, (int) ProcessHandle.current().pid());
+            return (int) function("setpriority", 3).invokeExact(ONE_THREAD, id, ofProcess + steps) == 0;
+        } catch (Throwable e) {
+            // Native access may be forbidden to this module.
+            LOGGER.info("a thread keeps its priority: {}", e.toString());
+            return false;
+        }
     }
 
     private static boolean isOfThreads() {

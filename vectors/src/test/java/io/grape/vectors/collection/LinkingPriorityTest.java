@@ -3,6 +3,7 @@ package io.grape.vectors.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.grape.vectors.priority.ScheduledThread;
 import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -98,6 +100,24 @@ class LinkingPriorityTest {
 
         assumeTrue(values[0] < nice(), "nobody may go first here");
         assertThat(values[1]).isEqualTo(nice());
+    }
+
+    @Test
+    void aThreadIsFoundByItsNameWatchedAndGivenAPriority() {
+        assumeTrue(Files.exists(Path.of("/proc/thread-self/schedstat")), "this kernel does not count");
+        int then = on(task -> new Thread(task, "is watched"), () -> {
+            try (ScheduledThread thread = ScheduledThread.named("is watched").orElseThrow()) {
+                long ranNs = thread.times().ranNs();
+                assertThat(thread.nice(2)).isTrue();
+                LockSupport.parkNanos(1_000_000); // it is counted when the thread leaves its processor
+                assertThat(thread.times().ranNs()).isGreaterThan(ranNs);
+                return nice();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+
+        assertThat(then).isEqualTo(Math.min(LOWEST, nice() + 2));
     }
 
     private static <T> T on(ThreadFactory threads, Supplier<T> work) {
