@@ -2,10 +2,10 @@ package io.grape.node;
 
 import com.lmax.disruptor.Sequence;
 import io.grape.node.checkpoint.CheckpointPolicy;
+import io.grape.node.checkpoint.CheckpointResources;
 import io.grape.node.checkpoint.GroupCheckpoints;
 import io.grape.node.checkpoint.LeftReplica;
 import io.grape.node.checkpoint.LostReplica;
-import io.grape.node.checkpoint.SendLimits;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.SecuritySettings;
@@ -105,7 +105,7 @@ final class Assembly {
     private final Map<String, Thread> threads = new ConcurrentHashMap<>();
     private final List<GroupDigests> digests = new ArrayList<>();
     private final Activity activity = new Activity();
-    private final SendLimits sending;
+    private final CheckpointResources checkpointResources;
     private final List<GroupCheckpoints> groupCheckpoints = new ArrayList<>();
     private @Nullable Path driverDirectory;
 
@@ -126,7 +126,7 @@ final class Assembly {
         // A group's log begins with this one, whatever group 0 has made of it since.
         this.firstTable = FirstTable.of(config.groups().shards(), config.groupCount(), config.founders());
         this.router = new ShardRouter(firstTable);
-        this.sending = Foundations.sending(config.journal().checkpoint());
+        this.checkpointResources = keep(Foundations.checkpointResources(config));
         this.status = assemble();
     }
 
@@ -197,7 +197,7 @@ final class Assembly {
         NodeThreads waiting = waiting(transport, consensus, journal, force);
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
-        run(upkeep.agent(), NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
+        run(NodeThreads.withCompilerShare(upkeep.agent()), NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
         run(force, waiting.force());
         run(GroupParts.applySide(parts, table, clock), waiting.apply());
         QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
@@ -370,7 +370,7 @@ final class Assembly {
                 Membership.ofVoters(Foundations.voters(config, groupId)),
                 new GroupCheckpoints.Settings(
                         policy,
-                        sending,
+                        checkpointResources,
                         journal.isForRepair(),
                         clock,
                         fatal::stop,

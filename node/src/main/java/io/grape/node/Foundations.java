@@ -2,6 +2,7 @@ package io.grape.node;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.checkpoint.CheckpointResources;
 import io.grape.node.checkpoint.GroupCheckpoints;
 import io.grape.node.checkpoint.SavedMembers;
 import io.grape.node.checkpoint.SendLimits;
@@ -100,8 +101,10 @@ final class Foundations {
     }
 
     /** One for all groups of the node. */
-    static SendLimits sending(CheckpointSettings settings) {
-        return new SendLimits((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
+    static CheckpointResources checkpointResources(NodeConfig config) {
+        CheckpointSettings settings = config.journal().checkpoint();
+        SendLimits sending = new SendLimits((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
+        return new CheckpointResources(sending, "grape-" + config.nodeId());
     }
 
     /** The other nodes are told to the transport as the members change. */

@@ -57,7 +57,7 @@ final class NodeThreads {
      * Added to the nice value of threads that clients wait for. What else there is, the compilers above all, is more threads than a small machine has
      * cores, and each would have the same share.
      */
-    private static final int FIRST = -10;
+    static final int FIRST = -10;
 
     /** The same for the thread that searches, while it may run what is not compiled yet and must leave the compilers some of the cores. */
     private static final int SEARCHING_COLD = -5;
@@ -97,6 +97,11 @@ final class NodeThreads {
     static void compileFirst() {
         int changed = ThreadPriority.setOf(FIRST_COMPILER, FIRST);
         LOG.debug("compilers={} have the priority of threads that clients wait for", changed);
+    }
+
+    /** Returns an agent that also sees to it that the second compiler is not kept from the cores. */
+    static Agent withCompilerShare(Agent agent) {
+        return together(agent.roleName(), List.of(agent, new CompilerShare()));
     }
 
     /** Tells when the pipeline has nothing to do but to say, once a heartbeat, that the node lives. */

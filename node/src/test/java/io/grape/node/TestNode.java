@@ -6,6 +6,7 @@ import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeLimits;
 import io.grape.node.demo.cluster.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,10 @@ public final class TestNode {
 
     /** It does not run yet. */
     public TestNode(Path directory, int shards, int groups) {
+        this(directory, shards, groups, NodeLimits.defaults());
+    }
+
+    TestNode(Path directory, int shards, int groups, NodeLimits limits) {
         NodeConfig usual = NodeConfig.single(directory, port);
         this.config = new NodeConfig(
                 usual.nodeId(),
@@ -33,7 +38,7 @@ public final class TestNode {
                 usual.timing(),
                 ALL_IS_KEPT,
                 usual.aeron(),
-                usual.limits(),
+                limits,
                 new GroupSettings(shards, groups),
                 usual.index(),
                 usual.operation());

@@ -22,7 +22,9 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 public final class RowLists {
     static final int END = -1;
 
-    private static final int CHUNK_SHIFT = 16;
+    /** 32 KiB, which is what the smallest store takes: a node may have a thousand. */
+    private static final int CHUNK_SHIFT = 13;
+
     private static final int CHUNK_ROWS = 1 << CHUNK_SHIFT;
 
     private final PointStore store;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
@@ -64,6 +65,32 @@ class StoreImageTest {
                 assertThat(reader.get(0, 149)).isTrue();
                 assertThat(reader.payloadLength()).isEqualTo(149 % 40);
                 assertThat(reader.get(0, 150)).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void mostOfASmallStoreIsUnusedButNotTheZerosThatADeletionWillChange() {
+        PointStoreConfig config = PointStoreConfig.of(directory, new VectorShape(3, Metric.DOT), 1L << 30);
+        try (PointStore store = PointStore.open(config)) {
+            fill(store, 0, 150);
+            StoreImage before = StoreImage.of(directory, config.shape(), store.image(1));
+            for (int id = 0; id < 150; id++) {
+                store.delete(0, id, 200);
+            }
+            byte[][] after = read(StoreImage.of(directory, config.shape(), store.image(2)));
+
+            byte[] zeros = new byte[512];
+            for (int file = 0; file < after.length; file++) {
+                int unused = 0;
+                for (int at = 0; at + zeros.length <= after[file].length; at += zeros.length) {
+                    if (before.isUnused(file, at, zeros.length)) {
+                        assertThat(Arrays.mismatch(after[file], at, at + zeros.length, zeros, 0, zeros.length))
+                                .isNegative();
+                        unused += zeros.length;
+                    }
+                }
+                assertThat(unused).isGreaterThan(after[file].length / 10 * 9);
             }
         }
     }

@@ -4,7 +4,7 @@ import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks of checkpoints that followers need next. The {@link SnapshotWorker} reads and checks them, ahead of time where it can;
+ * Blocks of checkpoints that followers need next, of all groups of a node. A group's {@link SnapshotWorker} reads and checks them, ahead of time where it can;
  * the pipeline's thread copies them out and never touches a file.
  *
  * <p>A buffer is the pipeline's while it is free or ready and the worker's while it is loading; its volatile state hands it
@@ -19,7 +19,6 @@ final class BlockBuffers {
         READY
     }
 
-    private final SnapshotWorker worker;
     private final @Nullable Buffer[] buffers;
     private long turn;
 
@@ -43,8 +42,7 @@ final class BlockBuffers {
     /**
      * @param streams that are served at a time; each has the block it needs and the next one
      */
-    BlockBuffers(SnapshotWorker worker, int streams) {
-        this.worker = worker;
+    BlockBuffers(int streams) {
         this.buffers = new Buffer[2 * streams];
     }
 
@@ -106,7 +104,7 @@ final class BlockBuffers {
             oldest.block = block;
             oldest.used = ++turn;
             oldest.state = State.LOADING;
-            worker.run(oldest);
+            stream.worker().run(oldest);
         }
     }
 }

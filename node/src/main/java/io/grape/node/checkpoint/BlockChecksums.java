@@ -2,6 +2,7 @@ package io.grape.node.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.vectors.segment.StoreImage;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,9 +13,20 @@ import org.jspecify.annotations.Nullable;
 
 /** CRC32C of each MiB of a store's files, as of a checkpoint. Owned by one thread. */
 final class BlockChecksums {
-    private final ByteBuffer block = ByteBuffer.allocateDirect(StoreSection.BLOCK_BYTES);
-    private final MemorySegment memory = MemorySegment.ofBuffer(block);
+    private final MemorySegment memory;
+    private final ByteBuffer block;
     private final CRC32C crc = new CRC32C();
+
+    /** With a buffer that goes when it is collected. */
+    BlockChecksums() {
+        this(Arena.ofAuto());
+    }
+
+    /** With a buffer that goes with an arena: a node collects too seldom for one that is made for each checkpoint. */
+    BlockChecksums(Arena arena) {
+        this.memory = arena.allocate(StoreSection.BLOCK_BYTES);
+        this.block = memory.asByteBuffer();
+    }
 
     /**
      * Returns the checksums of all files. Blocks that must be as they were at an earlier checkpoint are not read again: of a large store most are.
@@ -36,7 +48,7 @@ final class BlockChecksums {
                         checksums[file][i] = earlier.checksums()[earlierFile][i];
                     } else {
                         checksums[file][i] = read(open, bytes, i);
-                        pause.accept(length(bytes, i));
+                        pause.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
                     }
                 }
             }

@@ -138,6 +138,7 @@ final class CheckpointAgent implements Agent {
     /** Captures what was applied since the last checkpoint, whether it is due or not: the last act of a clean stop. */
     @Override
     public void onClose() {
+        checkpointer.hurry();
         renewals.giveUp();
         if (applying || hold.mustHold()) {
             return;

@@ -4,6 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import java.lang.foreign.Arena;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -88,8 +89,8 @@ final class CheckpointVerifier {
         if (done || recovered == null) {
             return;
         }
-        BlockChecksums checksums = new BlockChecksums();
-        try {
+        try (Arena arena = Arena.ofConfined()) {
+            BlockChecksums checksums = new BlockChecksums(arena);
             for (StoreSection section : recovered.stores()) {
                 if (!checksums.verify(section, directory.collections(), () -> goesOn(stopped, pause))) {
                     return;

@@ -3,6 +3,7 @@ package io.grape.node.checkpoint;
 import io.grape.codecs.FaultException;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,8 +31,6 @@ final class CheckpointWriter {
     private final CheckpointDirectory directory;
     private final CheckpointVerifier before;
     private final CheckpointStep.Listener steps;
-    /** Made for the first checkpoint: a start has no use for it. */
-    private @Nullable BlockChecksums checksums;
 
     /**
      * @param before of the checkpoint that the first one takes the place of
@@ -72,17 +71,18 @@ final class CheckpointWriter {
         }
         forceNames();
         steps.reached(CheckpointStep.STORES_FORCED);
-        BlockChecksums sums = checksums == null ? new BlockChecksums() : checksums;
-        checksums = sums;
         List<StoreSection> sections = new ArrayList<>();
-        for (int i = 0; i < images.size(); i++) {
-            StoreSection store = capture.stores().get(i);
-            sections.add(new StoreSection(
-                    store.collectionId(),
-                    store.installedAt(),
-                    store.shape(),
-                    store.manifest(),
-                    sums.of(images.get(i), durable(newest, store), bytes -> pause.accept(READ_PAUSE_NS * bytes))));
+        try (Arena arena = Arena.ofConfined()) {
+            BlockChecksums sums = new BlockChecksums(arena);
+            for (int i = 0; i < images.size(); i++) {
+                StoreSection store = capture.stores().get(i);
+                sections.add(new StoreSection(
+                        store.collectionId(),
+                        store.installedAt(),
+                        store.shape(),
+                        store.manifest(),
+                        sums.of(images.get(i), durable(newest, store), bytes -> pause.accept(READ_PAUSE_NS * bytes))));
+            }
         }
         steps.reached(CheckpointStep.CHECKSUMMED);
         CheckpointManifest manifest = new CheckpointManifest(

@@ -1,12 +1,16 @@
 package io.grape.node.checkpoint;
 
 import io.grape.codecs.FaultException;
-import io.grape.vectors.priority.ThreadPriority;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -17,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that makes captured states durable and prepares snapshots that arrive, one after the other.
+ * Makes captured states of a group durable and prepares snapshots that arrive, one after the other, as if on one thread. Checkpoints are
+ * written by threads that all groups share. Those of group 0, and snapshots, have one of the group's own.
  *
  * <p>Methods are for any thread unless they say otherwise. A failure that leaves the disk unknown goes to the owner, who
  * stops the node; a checkpoint that finds no room is given up, and the next one tries again.
@@ -25,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long CLOSE_TIMEOUT_S = 60;
+    private static final int METADATA_GROUP = 0;
 
     /** What a stop spends on the check that its checkpoint would have to wait for; without it the next start replays more. */
     private static final long CLOSE_CHECK_NS = TimeUnit.SECONDS.toNanos(10);
@@ -32,6 +38,7 @@ final class Checkpointer implements AutoCloseable {
     private final CheckpointWriter writer;
     private final Supplier<Set<String>> openStores;
     private final ExecutorService thread;
+    private final Executor shared;
     private final Consumer<Throwable> onFailure;
     private final NanoClock clock;
     private final ApplyHold hold = new ApplyHold();
@@ -43,6 +50,9 @@ final class Checkpointer implements AutoCloseable {
     private volatile long closingNs;
     private volatile boolean closing;
 
+    /** What was given last; guarded by this. */
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+
     /** @param openStores names the directories that must stay, whatever a checkpoint names */
     Checkpointer(
             CheckpointWriter writer,
@@ -50,13 +60,15 @@ final class Checkpointer implements AutoCloseable {
             @Nullable Checkpoint recovered,
             Consumer<Throwable> onFailure,
             NanoClock clock,
+            Executor shared,
             String threadName) {
         this.writer = writer;
         this.openStores = openStores;
         this.newest = recovered;
         this.onFailure = onFailure;
         this.clock = clock;
-        this.thread = Executors.newSingleThreadExecutor(ThreadPriority.ordinary(threadName));
+        this.thread = CheckpointResources.threads(1, threadName);
+        this.shared = shared;
     }
 
     ApplyHold hold() {
@@ -74,8 +86,8 @@ final class Checkpointer implements AutoCloseable {
     }
 
     long newestIndex() {
-        Checkpoint last = newest;
-        return last == null ? 0 : last.index();
+        Checkpoint known = newest;
+        return known == null ? 0 : known.index();
     }
 
     /** Asks for a checkpoint as soon as one can be taken, whether it is due or not. */
@@ -101,7 +113,7 @@ final class Checkpointer implements AutoCloseable {
     void submit(StateCapture capture) {
         busy.set(true);
         requested = false;
-        run(() -> {
+        run(capture.groupId() == METADATA_GROUP ? thread : shared, () -> {
             try {
                 write(capture);
             } finally {
@@ -158,29 +170,47 @@ final class Checkpointer implements AutoCloseable {
         return closing;
     }
 
-    /** Runs something on the checkpointer's thread. */
+    /** Runs something after what was given before. */
     void run(Runnable work) {
-        thread.execute(() -> {
-            try {
-                work.run();
-            } catch (RuntimeException | Error ex) {
-                onFailure.accept(ex);
+        run(thread, work);
+    }
+
+    private synchronized void run(Executor executor, Runnable work) {
+        // Also where no thread could be started for it.
+        last = last.thenRunAsync(work, executor).handle((_, failure) -> {
+            if (failure != null) {
+                onFailure.accept(Objects.requireNonNullElse(failure.getCause(), failure));
             }
+            return failure == null;
         });
+    }
+
+    /** The node stops: no more pauses, which the groups that are closed before this one would wait for. */
+    void hurry() {
+        if (!closing) {
+            closingNs = clock.nanoTime();
+            closing = true;
+        }
+    }
+
+    private synchronized Future<?> given() {
+        return last;
     }
 
     /** Finishes what was submitted. */
     @Override
     public void close() {
-        closingNs = clock.nanoTime();
-        closing = true;
-        thread.shutdown();
+        hurry();
         try {
-            if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.error("the checkpoint under way did not end within {} s", CLOSE_TIMEOUT_S);
-            }
+            given().get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (TimeoutException ex) {
+            LOG.error("the checkpoint under way did not end within {} s", CLOSE_TIMEOUT_S);
+        } catch (ExecutionException ex) {
+            LOG.error("the failure of a checkpoint could not be reported", ex.getCause());
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
+        } finally {
+            thread.shutdown();
         }
     }
 }

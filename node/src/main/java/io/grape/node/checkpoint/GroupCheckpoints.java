@@ -10,6 +10,8 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.EntryApplier;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -32,7 +34,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     private final SnapshotReceiver receiver;
     private final GroupSnapshots snapshots;
     private final MembershipTracker members;
-    private @Nullable Thread verifier;
+    private final Lock verifying = new ReentrantLock();
     private volatile boolean closed;
 
     /**
@@ -71,7 +73,7 @@ public final class GroupCheckpoints implements AutoCloseable {
      * Policy, limits and the surroundings.
      *
      * @param policy            when a checkpoint is due
-     * @param sending           what the node spends on sending snapshots; shared by its groups
+     * @param shared            with the other groups of the node
      * @param hasPeers          whether other members can give back a state that is damaged here
      * @param clock             monotonic, nanoseconds
      * @param onFailure         stops the node
@@ -80,7 +82,7 @@ public final class GroupCheckpoints implements AutoCloseable {
      */
     public record Settings(
             CheckpointPolicy policy,
-            SendLimits sending,
+            CheckpointResources shared,
             boolean hasPeers,
             NanoClock clock,
             Consumer<Throwable> onFailure,
@@ -101,6 +103,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 recovered,
                 settings.onFailure(),
                 settings.clock(),
+                settings.shared().writers(),
                 settings.name());
         if (recovered != null) {
             long age = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
@@ -111,7 +114,12 @@ public final class GroupCheckpoints implements AutoCloseable {
         snapshots = new GroupSnapshots(
                 checkpointer,
                 receiver,
-                new GroupSnapshots.Sending(setup.log().groupId(), directory, worker, settings.sending()),
+                new GroupSnapshots.Sending(
+                        setup.log().groupId(),
+                        directory,
+                        worker,
+                        settings.shared().sending(),
+                        settings.shared().blocks()),
                 settings.policy().trailing(),
                 settings.steps());
         members = new MembershipTracker(
@@ -149,23 +157,26 @@ public final class GroupCheckpoints implements AutoCloseable {
         checkpointer.counters().left();
     }
 
-    /** Begins to compare the recovered stores with their checksums, on a thread of its own; a difference stops the node. */
+    /** Has the recovered stores compared with their checksums when it is their turn; a difference stops the node. */
     public void verifyInBackground() {
-        if (recovered == null) {
-            return;
+        if (recovered != null) {
+            setup.settings().shared().verifiers().execute(this::verify);
         }
-        verifier = Thread.ofPlatform()
-                .daemon()
-                .name(setup.settings().name() + "-verifier")
-                .start(() -> {
-                    try {
-                        verification.verifySlowly(() -> closed);
-                    } catch (RuntimeException | Error ex) {
-                        if (!closed) {
-                            setup.settings().onFailure().accept(ex);
-                        }
-                    }
-                });
+    }
+
+    private void verify() {
+        verifying.lock();
+        try {
+            if (!closed) {
+                verification.verifySlowly(() -> closed);
+            }
+        } catch (RuntimeException | Error ex) {
+            if (!closed) {
+                setup.settings().onFailure().accept(ex);
+            }
+        } finally {
+            verifying.unlock();
+        }
     }
 
     /** Returns what the consensus core is built on. */
@@ -221,13 +232,12 @@ public final class GroupCheckpoints implements AutoCloseable {
         snapshots.closeStream();
         worker.close();
         receiver.close();
-        Thread running = verifier;
-        if (running != null) {
-            try {
-                running.join(1_000);
-            } catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
+        try {
+            if (verifying.tryLock(1, TimeUnit.SECONDS)) {
+                verifying.unlock();
             }
+        } catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -24,7 +24,7 @@ final class GroupSnapshots implements SnapshotStore {
     private final Checkpointer checkpointer;
     private final SnapshotReceiver receiver;
     private final Sending sending;
-    private final BlockBuffers buffers;
+
     private final CheckpointPolicy.Trailing trailing;
     private final CheckpointStep.Listener steps;
     private @Nullable Checkpoint visible;
@@ -40,8 +40,14 @@ final class GroupSnapshots implements SnapshotStore {
      * @param directory of its checkpoints
      * @param worker    reads blocks
      * @param limits    of the node
+     * @param buffers   of the node
      */
-    record Sending(int groupId, CheckpointDirectory directory, SnapshotWorker worker, SendLimits limits) {}
+    record Sending(
+            int groupId,
+            CheckpointDirectory directory,
+            SnapshotWorker worker,
+            SendLimits limits,
+            BlockBuffers buffers) {}
 
     GroupSnapshots(
             Checkpointer checkpointer,
@@ -52,7 +58,7 @@ final class GroupSnapshots implements SnapshotStore {
         this.checkpointer = checkpointer;
         this.receiver = receiver;
         this.sending = sending;
-        this.buffers = new BlockBuffers(sending.worker(), sending.limits().streams());
+
         this.trailing = trailing;
         this.steps = steps;
         this.visible = checkpointer.newest();
@@ -165,7 +171,7 @@ final class GroupSnapshots implements SnapshotStore {
     private SnapshotStream stream(Checkpoint checkpoint) {
         SnapshotStream current = stream;
         if (current == null) {
-            current = new SnapshotStream(checkpoint, sending.directory(), buffers, sending.worker());
+            current = new SnapshotStream(checkpoint, sending.directory(), sending.buffers(), sending.worker());
             stream = current;
         }
         return current;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The files of a snapshot that is arriving: which blocks are here, where they may come from, and their checksums.
  *
- * <p>Every byte of every file is really written, zeros too, so that a store that is opened on them never stores into a hole
+ * <p>Every block that is in use is really written, zeros too, so that a store that is opened on them never stores into a hole
  * of a full disk. Threads: {@link #fill} and {@link #force} on the checkpointer's, while nothing else runs; whole blocks are
  * checked and written on the worker's; the rest is the pipeline's.
  */
@@ -118,7 +118,8 @@ final class IncomingSnapshot {
         worker.awaitGiven();
         long filled = 0;
         for (int i = 0; i < layout.blocks(); i++) {
-            if (isStaged(i) || copyFromOlderAttempt(i) || copyFromLocal(i, local) || writeZeros(i)) {
+            // Zeros before what is staged: a hole reads as they do.
+            if (mayBeHole(i) || writeZeros(i) || isStaged(i) || copyFromOlderAttempt(i) || copyFromLocal(i, local)) {
                 present.set(i);
                 taken.set(i);
                 filled += layout.length(i);
@@ -138,6 +139,13 @@ final class IncomingSnapshot {
 
     private long fileOffset(int i) {
         return (long) layout.index(i) * StoreSection.BLOCK_BYTES;
+    }
+
+    /** The last block of a file gives it its length. */
+    private boolean mayBeHole(int i) {
+        StoreImage image = section(i).image(directory.collections());
+        return fileOffset(i) + layout.length(i) < image.fileBytes(layout.file(i))
+                && image.isUnused(layout.file(i), fileOffset(i), layout.length(i));
     }
 
     private boolean isStaged(int i) throws IOException {

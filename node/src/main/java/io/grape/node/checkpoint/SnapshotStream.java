@@ -42,6 +42,11 @@ final class SnapshotStream {
         seal.putLong(SnapshotLayout.SEAL_MAGIC).putLong(checkpoint.index());
     }
 
+    /** Returns who loads its blocks. */
+    SnapshotWorker worker() {
+        return worker;
+    }
+
     long totalBytes() {
         return layout.totalBytes();
     }

@@ -1,9 +1,7 @@
 package io.grape.node.checkpoint;
 
-import io.grape.vectors.priority.ThreadPriority;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -15,10 +13,10 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
-    private static final long IDLE_S = 5;
+
     private static final long CLOSE_TIMEOUT_S = 30;
 
-    private final ThreadPoolExecutor thread;
+    private final ExecutorService thread;
     private final Consumer<Throwable> onFailure;
 
     /**
@@ -26,9 +24,7 @@ final class SnapshotWorker implements AutoCloseable {
      */
     SnapshotWorker(String threadName, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
-        this.thread = new ThreadPoolExecutor(
-                1, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary(threadName));
-        thread.allowCoreThreadTimeOut(true);
+        this.thread = CheckpointResources.threads(1, threadName);
     }
 
     /** Does something after what was given before. */

@@ -125,7 +125,7 @@ class LostReplicaTest {
                 Membership.ofVoters(firstMembers),
                 new GroupCheckpoints.Settings(
                         Cluster.every(100, 0),
-                        new SendLimits(1 << 20, 1),
+                        new CheckpointResources(new SendLimits(1 << 20, 1), "test"),
                         true,
                         System::nanoTime,
                         thrown -> {},

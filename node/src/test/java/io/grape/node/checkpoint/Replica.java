@@ -90,7 +90,7 @@ final class Replica implements AutoCloseable {
                             Membership.ofVoters(parts.members()),
                             new GroupCheckpoints.Settings(
                                     parts.policy(),
-                                    parts.cluster().sending(),
+                                    new CheckpointResources(parts.cluster().sending(), "test-" + nodeId),
                                     parts.members().size() > 1,
                                     parts.cluster()::nowNs,
                                     thrown -> failure.compareAndSet(null, thrown),

@@ -87,7 +87,7 @@ class SnapshotBlocksTest {
 
     @Test
     void aBlockThatIsNotInMemoryIsFetchedWhileThePipelineGoesOnAndTheNextOneWithIt() {
-        BlockBuffers buffers = new BlockBuffers(worker, 1);
+        BlockBuffers buffers = new BlockBuffers(1);
         SnapshotStream stream = new SnapshotStream(checkpoint, source, buffers, worker);
         assertThat(stream.isAtHand(0)).as("the manifest is in memory").isTrue();
         CountDownLatch disk = busyDisk();
@@ -109,7 +109,7 @@ class SnapshotBlocksTest {
 
     @Test
     void whatIsReadOfAStreamThatWasClosedIsNobodysDamage() throws IOException {
-        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(worker, 1), worker);
+        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker);
         CountDownLatch disk = busyDisk();
         assertThat(stream.isAtHand(layout.start(3))).isFalse();
         stream.close();
@@ -122,7 +122,7 @@ class SnapshotBlocksTest {
 
     @Test
     void aStreamWhoseFileIsGoneStopsTheNodeAndSaysSoToTheNextStart() throws IOException {
-        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(worker, 1), worker);
+        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker);
         new PlatformCheckpointFiles().delete(source.collections());
         assertThat(stream.isAtHand(layout.start(3))).isFalse();
         worker.close();
@@ -141,7 +141,7 @@ class SnapshotBlocksTest {
 
     private byte[] block(int block) {
         BlockChecksums content = new BlockChecksums();
-        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(worker, 1), worker);
+        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker);
         assertThat(stream.load(block, content)).isTrue();
         byte[] bytes = new byte[layout.length(block)];
         content.bytes().get(0, bytes);

@@ -66,7 +66,7 @@ class TwoLeadersSnapshotTest {
         return new Sender(
                 checkpoint,
                 new SnapshotLayout(checkpoint.manifest(), checkpoint.bytes().length),
-                new SnapshotStream(checkpoint, source, new BlockBuffers(worker, 1), worker));
+                new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker));
     }
 
     @BeforeEach
@@ -102,8 +102,8 @@ class TwoLeadersSnapshotTest {
     void aSnapshotThatAnotherLeaderGoesOnWithIsBegunAnewAndEnds() {
         CheckpointWriter writer =
                 new CheckpointWriter(here, new CheckpointVerifier(null, here), CheckpointStep.Listener.NONE);
-        Checkpointer checkpointer =
-                new Checkpointer(writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, "test");
+        Checkpointer checkpointer = new Checkpointer(
+                writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, Runnable::run, "test");
         SnapshotReceiver receiver = new SnapshotReceiver(
                 here,
                 new CheckpointRecovery(here, (place, section) -> NoStore.INSTANCE),

@@ -5,6 +5,7 @@ import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -126,8 +127,9 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
     /** CRC32C of a whole file. */
     private static int checksum(Path path) throws IOException {
         CRC32C crc = new CRC32C();
-        ByteBuffer piece = ByteBuffer.allocateDirect(READ_BYTES);
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
+                Arena arena = Arena.ofConfined()) {
+            ByteBuffer piece = arena.allocate(READ_BYTES).asByteBuffer();
             while (channel.read(piece.clear()) >= 0) {
                 crc.update(piece.flip());
             }

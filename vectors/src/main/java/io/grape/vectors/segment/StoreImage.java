@@ -14,6 +14,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +138,34 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         return true;
     }
 
+    /**
+     * Tells whether bytes may be a hole: they read as zeros, and a store that is opened at this moment writes them before it looks at them. Most of a
+     * small store is.
+     */
+    public boolean isUnused(int file, long offset, int length) {
+        // A kernel reads a few rows beyond the last.
+        return usedRanges(file, SegmentLayout.ROW_MULTIPLE).stream()
+                .noneMatch(used -> used.from() < offset + length && offset < used.to());
+    }
+
+    private record Range(long from, long to) {}
+
+    /** The header, and the payloads or each column as far as it has rows, and so many more. */
+    private List<Range> usedRanges(int file, int moreRows) {
+        if (!isSegment(file)) {
+            return List.of(
+                    new Range(0, manifest.extentUsed()[file - manifest.sizes().segments()]));
+        }
+        long rows = rowsOf(manifest, file) + moreRows;
+        long[] starts = columnStarts();
+        List<Range> used = new ArrayList<>(List.of(new Range(0, starts[0])));
+        for (int column = 0; column + 1 < starts.length; column++) {
+            long width = (starts[column + 1] - starts[column]) / layout.rowCapacity();
+            used.add(new Range(starts[column], starts[column] + width * rows));
+        }
+        return used;
+    }
+
     private long[] columnStarts() {
         return new long[] {
             layout.idOffset(),
@@ -249,29 +279,22 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
             if (((offset | length) & (Long.BYTES - 1)) != 0) {
                 throw new IllegalArgumentException("offset " + offset + ", length " + length);
             }
-            // A read and not a copy of the mapping: it tells of a page that the disk does not give. Both see the same
-            // memory.
-            DiskReads.fill(
-                    channel,
-                    directory.resolve(fileName(file)),
-                    offset,
-                    target.asSlice(0, length).asByteBuffer());
+            MemorySegment bytes = target.asSlice(0, length).fill((byte) 0);
+            for (Range used : usedRanges(file, 0)) {
+                long from = Math.max(used.from(), offset);
+                long to = Math.min(used.to(), offset + length);
+                if (from < to) {
+                    // A read and not a copy of the mapping: it tells of a page that the disk does not give.
+                    DiskReads.fill(
+                            channel,
+                            directory.resolve(fileName(file)),
+                            from,
+                            bytes.asSlice(from - offset, to - from).asByteBuffer());
+                }
+            }
             if (isSegment(file)) {
-                forgetRows(offset, length, target);
-            } else {
-                long used = manifest.extentUsed()[file - manifest.sizes().segments()];
-                zero(used, memory.byteSize(), offset, length, target);
+                undoDeletions(layout.deletedAtOffset(), rowsOf(manifest, file), offset, length, target);
             }
-        }
-
-        private void forgetRows(long offset, int length, MemorySegment target) {
-            long rows = rowsOf(manifest, file);
-            long[] starts = columnStarts();
-            for (int column = 0; column + 1 < starts.length; column++) {
-                long width = (starts[column + 1] - starts[column]) / layout.rowCapacity();
-                zero(starts[column] + width * rows, starts[column + 1], offset, length, target);
-            }
-            undoDeletions(layout.deletedAtOffset(), rows, offset, length, target);
         }
 
         /** Read again one by one: a copy of many bytes may tear a field that the writer sets meanwhile. */
@@ -281,14 +304,6 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
             for (long at = from; at < to; at += Long.BYTES) {
                 long deletedAt = (long) LONG_HANDLE.getAcquire(memory, at);
                 target.set(UNALIGNED_LONG, at - offset, deletedAt > manifest.sequence() ? 0 : deletedAt);
-            }
-        }
-
-        private static void zero(long start, long end, long offset, int length, MemorySegment target) {
-            long from = Math.max(start, offset);
-            long to = Math.min(end, offset + length);
-            if (from < to) {
-                target.asSlice(from - offset, to - from).fill((byte) 0);
             }
         }
 
