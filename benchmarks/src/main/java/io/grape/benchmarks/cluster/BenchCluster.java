@@ -32,7 +32,7 @@ public final class BenchCluster implements AutoCloseable {
     /** How long a busy machine may take for what takes seconds. */
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    private static final long LINKED_AFTER_NS = Duration.ofSeconds(10).toNanos();
+    private static final long LINKED_AFTER_NS = Duration.ofSeconds(1).toNanos();
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalCluster cluster;
@@ -202,8 +202,8 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every point of every node is in a graph: to build them takes all processors. Graphs are begun one after the other when a load is
-     * over, and nobody counts the points of one that is not begun; so they are complete when nothing was linked for a while.
+     * Waits until every point of every node is in a graph: to build them takes all processors. A follower may not have applied the last
+     * points yet, so they are complete when none has waited for a second.
      *
      * @return since when they are, by {@link System#nanoTime}
      */
@@ -211,7 +211,7 @@ public final class BenchCluster implements AutoCloseable {
         long[] busyNs = {System.nanoTime()};
         Await.until("the graphs to be complete", patience, () -> {
             // To ask takes processors from those who link, and how long they need is a figure.
-            LockSupport.parkNanos(LINKED_AFTER_NS / 40);
+            LockSupport.parkNanos(LINKED_AFTER_NS / 4);
             try {
                 if (sum(scrape(), "grape_index_tail_points") > 0) {
                     busyNs[0] = System.nanoTime();

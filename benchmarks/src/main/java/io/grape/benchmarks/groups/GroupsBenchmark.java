@@ -18,6 +18,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three processes whose points are divided among so many groups: left alone, written to at once, and at a rate. */
+/** Three processes whose points are divided among so many groups: left alone, written to at once and at a rate; one is stopped and started. */
 public final class GroupsBenchmark {
     private static final int DIMENSION = 16;
     private static final int IDS = 20_000;
@@ -42,7 +43,9 @@ public final class GroupsBenchmark {
             Column.lower("not acknowledged", 0),
             Column.lower("idle, % of a core, a node", 2),
             Column.lower("resident MiB, a node", 0),
-            Column.lower("seconds to form", 1));
+            Column.lower("seconds to form", 1),
+            Column.lower("to stop a node", 1),
+            Column.lower("until it is back", 1));
 
     /**
      * How much of it.
@@ -144,6 +147,7 @@ public final class GroupsBenchmark {
                 steady = new OpenLoop(settings.rate(), n -> write(client, points, batch, vector, n))
                         .run(settings.seconds());
             }
+            double residentMib = cluster.usage().residentBytes() / (double) (1 << 20) / cluster.size();
             return new double[] {
                 most.perSecond(),
                 most.millis(50),
@@ -153,10 +157,38 @@ public final class GroupsBenchmark {
                 steady.millis(99),
                 (double) most.failed() + steady.failed(),
                 idle,
-                cluster.usage().residentBytes() / (double) (1 << 20) / cluster.size(),
-                formed
+                residentMib,
+                formed,
+                stop(cluster),
+                startAgain(cluster)
             };
         }
+    }
+
+    /** A node that stops takes a checkpoint of every group, for which the loads are too short. Returns seconds. */
+    private static double stop(BenchCluster cluster) throws IOException {
+        long beginNs = System.nanoTime();
+        boolean hasEnded = cluster.processes().stop(1, BenchCluster.PATIENCE) >= 0;
+        double seconds = (System.nanoTime() - beginNs) / 1e9;
+        // The exit code is that of the signal, whatever happened.
+        List<String> errors = Files.readAllLines(cluster.processes().log(1)).stream()
+                .filter(line -> line.contains(" ERROR "))
+                .limit(3)
+                .toList();
+        if (!hasEnded || !errors.isEmpty()) {
+            throw new IOException("node 1 did not stop cleanly: " + errors);
+        }
+        return seconds;
+    }
+
+    /** Returns seconds until it has the state of the others. */
+    private static double startAgain(BenchCluster cluster) throws IOException {
+        long beginNs = System.nanoTime();
+        cluster.processes().start(1);
+        try (GrapeClient client = cluster.connect(REQUEST_TIMEOUT)) {
+            cluster.awaitSameState(client);
+        }
+        return (System.nanoTime() - beginNs) / 1e9;
     }
 
     /** Before the loads, which leave nodes with graphs to complete for minutes. Returns percent of a core. */

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class GrowthBenchmark {
     private static final int REPLICAS = 3;
     private static final int DIMENSION = 100;
     private static final int READ_AT_ONCE = 500;
+    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(250);
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final List<Column> COLUMNS = List.of(
             Column.higher("searches/s", 0),
@@ -310,6 +312,8 @@ public final class GrowthBenchmark {
     }
 
     private static boolean isDone(GrapeClient operator) {
+        // As a person does: the answer is work for the leader of group 0.
+        LockSupport.parkNanos(BETWEEN_QUESTIONS.toNanos());
         try {
             return !operator.shards().rebalance().isRunning();
         } catch (GrapeException notNow) {
