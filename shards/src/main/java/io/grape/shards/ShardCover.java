@@ -45,8 +45,8 @@ public record ShardCover(int count, long hash) {
         return new ShardCover(count, hash);
     }
 
-    /** The finaliser of SplitMix64 (Steele, Lea and Flood, 2014). */
-    private static long hashOf(int shard) {
+    /** Returns what a shard adds to the hash: the finaliser of SplitMix64 (Steele, Lea and Flood, 2014). */
+    public static long hashOf(int shard) {
         long z = (shard + 1) * 0x9E37_79B9_7F4A_7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58_476D_1CE4_E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D0_49BB_1331_11EBL;

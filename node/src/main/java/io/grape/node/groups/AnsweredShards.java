@@ -23,12 +23,16 @@ public record AnsweredShards(ShardCover cover, DirectBuffer sealed) {
     private static final int MOST_NAMED = 512;
 
     static AnsweredShards of(GroupShards shards, int shardCount) {
-        ShardCover all = ShardCover.NONE;
+        int count = 0;
+        long hash = 0;
         ExpandableArrayBuffer named = new ExpandableArrayBuffer(64);
         int bytes = 0;
         for (int shard = 0; shard < shardCount; shard++) {
             Access access = shards.access(shard);
-            all = access == Access.NOT_OWNED ? all : all.with(shard);
+            if (access != Access.NOT_OWNED) {
+                count++;
+                hash += ShardCover.hashOf(shard);
+            }
             if (access == Access.SEALED && bytes < MOST_NAMED * Short.BYTES) {
                 named.putShort(bytes, (short) shard, ByteOrder.LITTLE_ENDIAN);
                 bytes += Short.BYTES;
@@ -36,6 +40,6 @@ public record AnsweredShards(ShardCover cover, DirectBuffer sealed) {
         }
         byte[] sealed = new byte[bytes];
         named.getBytes(0, sealed);
-        return new AnsweredShards(all, new UnsafeBuffer(sealed));
+        return new AnsweredShards(new ShardCover(count, hash), new UnsafeBuffer(sealed));
     }
 }

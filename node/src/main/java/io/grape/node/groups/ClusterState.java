@@ -80,7 +80,7 @@ public final class ClusterState implements GroupCommands {
         this.table = router.table();
         this.replicas = new ClusterReplicas(table);
         this.migrations = new MigrationTable(guards);
-        this.migrationsHash = Arrays.hashCode(migrations.encode());
+        this.migrationsHash = migrations.hash();
     }
 
     /** Returns whether the log says what the cluster was formed with. Any thread. */
@@ -212,7 +212,7 @@ public final class ClusterState implements GroupCommands {
     private void publish() {
         published = migrations.all();
         live = migrations.live();
-        migrationsHash = Arrays.hashCode(migrations.encode());
+        migrationsHash = migrations.hash();
     }
 
     private void onMigration(MigrationCommandDecoder asked) {

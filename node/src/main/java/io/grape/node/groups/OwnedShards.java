@@ -69,13 +69,13 @@ public final class OwnedShards implements GroupCommands {
     private final AtomicLongArray stagedBytes;
     private final ShardCounters counters;
     private final long[] epochs;
+    private final OwnershipHash hash;
     /** Whether any shard here has had another owner; until then no version needs its epoch looked up. */
     private boolean hasMoved;
 
     private @Nullable GroupRows rows;
     private volatile AnsweredShards answered = AnsweredShards.NONE;
     private volatile long coverVersion;
-    private volatile long stateHash;
     private long chunksHash;
     private Set<Integer> told = Set.of();
     private ShardChecks checks = ShardChecks.NONE;
@@ -96,6 +96,7 @@ public final class OwnedShards implements GroupCommands {
         stagedBytes = new AtomicLongArray(shardCount);
         counters = new ShardCounters(shardCount);
         epochs = new long[shardCount];
+        hash = new OwnershipHash(shards, epochs);
         for (int shard = 0; shard < shardCount; shard++) {
             epochs[shard] = first.shardEpoch(shard);
             if (first.groupOf(shard) == groupId) {
@@ -223,12 +224,14 @@ public final class OwnedShards implements GroupCommands {
         told = Set.of();
         if (templateId == HandoffCommandDecoder.TEMPLATE_ID) {
             Map<Integer, HandoffPart> parts = HandoffPart.read(payload, offset, length);
+            hash.takeOut(parts.keySet());
             onParts(HandoffPart.action(payload, offset), parts, index);
             published(parts.keySet());
             return true;
         }
         if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
             chunk.wrapAndApplyHeader(payload, offset, header);
+            hash.takeOut(Set.of(chunk.shard()));
             onChunk();
             published(Set.of(chunk.shard()));
             return true;
@@ -389,7 +392,7 @@ public final class OwnedShards implements GroupCommands {
     private void published(Set<Integer> changed) {
         changed.forEach(shard -> views.set(shard, shards.views(shard)));
         publishAnswered();
-        stateHash = shards.hash() * 31L + Arrays.hashCode(epochs) + chunksHash;
+        hash.putIn(changed, chunksHash);
     }
 
     private void publishAll() {
@@ -403,7 +406,7 @@ public final class OwnedShards implements GroupCommands {
             views.set(shard, last);
         }
         publishAnswered();
-        stateHash = shards.hash() * 31L + Arrays.hashCode(epochs) + chunksHash;
+        hash.renew(chunksHash);
     }
 
     private void publishAnswered() {
@@ -441,6 +444,6 @@ public final class OwnedShards implements GroupCommands {
 
     @Override
     public long hash() {
-        return stateHash;
+        return hash.value();
     }
 }

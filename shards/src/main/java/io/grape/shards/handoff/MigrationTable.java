@@ -141,6 +141,18 @@ public final class MigrationTable {
         return true;
     }
 
+    /** Returns a hash of what {@link #encode} would write, the same in every process. */
+    public int hash() {
+        long hash = 0;
+        for (Entry entry : entries.values()) {
+            MigrationRecord migration = entry.migration();
+            hash = ((hash * 31 + entry.shard()) * 31 + migration.source()) * 31 + migration.destination();
+            hash = (hash * 31 + migration.migrationId()) * 31 + STATES.indexOf(migration.state());
+            hash = hash * 31 + (entry.isFinished() ? 1 : 0);
+        }
+        return Long.hashCode(hash);
+    }
+
     /** Returns the migrations as bytes; equal tables give equal bytes. */
     public byte[] encode() {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(8 + entries.size() * ENTRY_BYTES);

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Hashing;
 
 /**
  * What one group durably knows of every shard: part of its replicated state, changed by committed commands alone. Each method
@@ -36,6 +37,7 @@ import org.agrona.ExpandableArrayBuffer;
  */
 public final class GroupShards {
     private static final int VERSION = 1;
+    private static final int WAY_BYTES = 128;
     private static final byte OWNED = 0;
     private static final byte SEALED = 1;
     private static final byte NOT_OWNED = 2;
@@ -330,19 +332,28 @@ public final class GroupShards {
     }
 
     /**
-     * Returns a hash of all of it but the points that have changed while their shard is exported: those change with every write,
-     * and the hash is to be asked for after commands only.
+     * Returns a hash of what is known of one shard, but for the points that have changed while it is exported: those change with every
+     * write, and the hash with commands only. The hashes of all shards add up to one of the whole.
      */
-    public int hash() {
-        return Arrays.hashCode(encode(false));
+    public int hash(int shard) {
+        long hash = (Hashing.hash(closedThrough[shard]) * 31L + movedTo[shard]) * 2 + (owned[shard] ? 1 : 0);
+        if (!rests(shard)) {
+            Bytes way = new Bytes(new ExpandableArrayBuffer(WAY_BYTES));
+            SourceShard source = sources.get(shard);
+            DestinationShard destination = destinations.get(shard);
+            if (source != null) {
+                source.encode(way, false);
+            }
+            if (destination != null) {
+                destination.encode(way);
+            }
+            hash = hash * 31 + Arrays.hashCode(way.toArray());
+        }
+        return Hashing.hash(hash * owned.length + shard);
     }
 
     /** Returns all of it as bytes; equal states give equal bytes. */
     public byte[] encode() {
-        return encode(true);
-    }
-
-    private byte[] encode(boolean withChanges) {
         Bytes out = new Bytes(new ExpandableArrayBuffer(64 + owned.length * 16));
         out.putInt(VERSION).putInt(owned.length);
         int[] moved = movedTo;
@@ -350,7 +361,7 @@ public final class GroupShards {
             out.putLong(closedThrough[shard]).putInt(owned[shard] ? 1 : 0).putInt(moved[shard]);
         }
         out.putInt(sources.size());
-        sources.forEach((shard, source) -> source.encode(out.putInt(shard), withChanges));
+        sources.forEach((shard, source) -> source.encode(out.putInt(shard), true));
         out.putInt(destinations.size());
         destinations.forEach((shard, destination) -> destination.encode(out.putInt(shard)));
         return out.toArray();
