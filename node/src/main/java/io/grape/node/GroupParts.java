@@ -11,6 +11,7 @@ import io.grape.raft.pipeline.GroupSlot;
 import io.grape.raft.pipeline.GroupTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -24,6 +25,9 @@ import org.agrona.concurrent.NanoClock;
  */
 record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence applied, RaftGroup raft) {
     private static final int APPLY_BATCH = 256;
+
+    /** What a group waits for another one at most, but for one entry. */
+    private static final long APPLY_TURN_NS = TimeUnit.MICROSECONDS.toNanos(250);
 
     int groupId() {
         return raft.config().groupId();
@@ -40,8 +44,9 @@ record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence app
     }
 
     /** Returns the agent that applies the group's entries and captures its state. */
-    Agent applySide(GroupSlot slot) {
-        ApplyAgent apply = new ApplyAgent(slot.log(), slot.published(), applied, checkpoints.applier(), APPLY_BATCH);
+    Agent applySide(GroupSlot slot, NanoClock clock) {
+        ApplyAgent.Turn turn = new ApplyAgent.Turn(APPLY_BATCH, APPLY_TURN_NS, clock);
+        ApplyAgent apply = new ApplyAgent(slot.log(), slot.published(), applied, checkpoints.applier(), turn);
         return checkpoints.applySide(apply, applied);
     }
 
@@ -57,7 +62,7 @@ record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence app
     static Agent applySide(List<GroupParts> parts, GroupTable table, NanoClock clock) {
         List<Agent> agents = new ArrayList<>();
         for (int slot = 0; slot < parts.size(); slot++) {
-            agents.add(parts.get(slot).applySide(table.at(slot)));
+            agents.add(parts.get(slot).applySide(table.at(slot), clock));
         }
         return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table::publications, clock);
     }

@@ -124,7 +124,8 @@ final class Replica implements AutoCloseable {
         ConsensusAgent consensus =
                 new ConsensusAgent(group, journal, inbound, this::force, applied, ports, PipelineConfig.defaults());
         apply = checkpoints.applySide(
-                new ApplyAgent(log, consensus.published(), applied, checkpoints.applier(), 64), applied);
+                new ApplyAgent(log, consensus.published(), applied, checkpoints.applier(), ApplyAgent.Turn.of(64)),
+                applied);
         pipeline = List.of(consensus, new JournalMaintenance(journal, log, applied), checkpoints.pipelineSide(group));
     }
 

@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A node with a real journal, real groups and everything that moves replicas, and shards, but no points: the test turns it by hand. */
 final class PlacementNode {
+    private static final ApplyAgent.Turn TURN = ApplyAgent.Turn.of(64);
+
     private static final long NO_SESSION = -1;
     private static final RaftTiming TIMING = new RaftTiming(100_000_000, 10_000_000, 10_000_000, 4);
 
@@ -107,7 +109,7 @@ final class PlacementNode {
             Sequence done = applied.get(slot);
             hosted.add(new HostedGroup(
                     slot, states.get(slot), done::get, table.at(slot).status()));
-            agents.add(new ApplyAgent(table.at(slot).log(), table.at(slot).published(), done, states.get(slot), 64));
+            agents.add(new ApplyAgent(table.at(slot).log(), table.at(slot).published(), done, states.get(slot), TURN));
         }
         Proposals local =
                 (groupId, command, length) -> inbound.offerProposal(groupId, NO_SESSION, 0, command, 0, length);

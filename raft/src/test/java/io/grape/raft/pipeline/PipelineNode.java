@@ -77,7 +77,7 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
                 applied,
                 new PipelinePorts(peers, this, clock),
                 new PipelineConfig(MS, 500 * MS, 64, 256 << 10));
-        apply = new ApplyAgent(log, consensus.published(), applied, this, 64);
+        apply = new ApplyAgent(log, consensus.published(), applied, this, ApplyAgent.Turn.of(64));
     }
 
     /** One turn of every agent; the force only when asked. */

@@ -193,7 +193,11 @@ final class NodeProcess {
         snapshots.begin(keeper::installed);
         housekeeping.add(keeper);
         apply.add(new ApplyAgent(
-                group.log(), consensusSlot.published(), group.applied(), keeper, NodeSettings.APPLY_BATCH));
+                group.log(),
+                consensusSlot.published(),
+                group.applied(),
+                keeper,
+                ApplyAgent.Turn.of(NodeSettings.APPLY_BATCH)));
     }
 
     private HostedGroups hosted(GroupTable table, int nodeId) {

@@ -1,0 +1,63 @@
+package io.grape.raft.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.lmax.disruptor.Sequence;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalConfig;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ApplyAgentTest {
+    private static final int ENTRIES = 10;
+    private static final short COMMAND = 1;
+
+    @TempDir
+    Path directory;
+
+    private long nowNs;
+
+    @Test
+    void aTurnEndsWhenItsTimeIsUp() {
+        assertThat(turns(8, 250, 100)).containsExactly(3, 3, 3, 1);
+    }
+
+    @Test
+    void anEntryThatTakesLongerThanATurnIsAppliedAlone() {
+        assertThat(turns(8, 250, 5_000)).hasSize(ENTRIES).containsOnly(1);
+    }
+
+    @Test
+    void aTurnOfQuickEntriesEndsByTheirNumber() {
+        assertThat(turns(8, 250, 1)).containsExactly(8, 2);
+    }
+
+    /** Returns how many entries each turn applied. */
+    private List<Integer> turns(int entries, long turnNs, long entryNs) {
+        try (Journal journal =
+                Journal.open(JournalConfig.defaults(directory, 1, 0).withSizes(1 << 20, 1 << 16, 1 << 10))) {
+            GroupLog log = journal.group(1);
+            UnsafeBuffer payload = new UnsafeBuffer(new byte[8]);
+            for (long index = 1; index <= ENTRIES; index++) {
+                log.append(index, 1, COMMAND, payload, 0, payload.capacity());
+            }
+            journal.flush();
+            ApplyAgent agent = new ApplyAgent(
+                    log,
+                    new Sequence(ENTRIES),
+                    new Sequence(0),
+                    (index, type, bytes, offset, length) -> nowNs += entryNs,
+                    new ApplyAgent.Turn(entries, turnNs, () -> nowNs));
+            List<Integer> turns = new ArrayList<>();
+            for (int applied = agent.doWork(); applied > 0; applied = agent.doWork()) {
+                turns.add(applied);
+            }
+            return turns;
+        }
+    }
+}
