@@ -61,7 +61,7 @@ public final class GrapeNode implements AutoCloseable {
      */
     public static GrapeNode launch(NodeConfig config, Formation formation, NodeSeams seams) {
         GrapeNode node = new GrapeNode(config);
-        NodeThreads.compileFirst();
+        NodeThreads.jvmGoesFirst();
         try {
             Instruments instruments = new Instruments(config, node.fatal, version());
             node.instruments = instruments;

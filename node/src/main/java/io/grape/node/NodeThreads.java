@@ -62,9 +62,6 @@ final class NodeThreads {
     /** The same for the thread that searches, while it may run what is not compiled yet and must leave the compilers some of the cores. */
     private static final int SEARCHING_COLD = -5;
 
-    /** The JVM's first compiler, whose code is quickly made and several times as fast as none. Its name is cut to what the system knows of it. */
-    private static final String FIRST_COMPILER = "C1 CompilerThre";
-
     private static final int MOST_STOP_MS = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
@@ -93,10 +90,10 @@ final class NodeThreads {
         query.restsFor(LONGEST_REST_NS);
     }
 
-    /** Has the first compiler go with the threads that clients wait for: without it they would keep a core busy with code that is not compiled. */
-    static void compileFirst() {
-        int changed = ThreadPriority.setOf(FIRST_COMPILER, FIRST);
-        LOG.debug("compilers={} have the priority of threads that clients wait for", changed);
+    /** Has those of the JVM's own threads go first that the threads of a node wait for. */
+    static void jvmGoesFirst() {
+        int changed = ThreadPriority.setOfJvm(FIRST);
+        LOG.debug("threads={} of the JVM have the priority of those that clients wait for", changed);
     }
 
     /** Returns an agent that also sees to it that the second compiler is not kept from the cores. */

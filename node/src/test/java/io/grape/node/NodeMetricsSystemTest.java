@@ -50,7 +50,8 @@ class NodeMetricsSystemTest {
                     .containsPattern("grape_commit_seconds_count [1-9]")
                     .containsPattern("grape_journal_sync_seconds_count\\{pipeline=\"0\"} [1-9]")
                     .containsPattern("grape_store_bytes [1-9]")
-                    .contains("jvm_memory_used_bytes");
+                    .contains("jvm_memory_used_bytes", "jvm_threads_current")
+                    .doesNotContain("jvm_threads_deadlocked");
             assertThat(get(node, "/readyz")).contains("\"status\":\"ok\"");
             assertThat(get(node, "/cluster/health")).contains("\"health\":\"green\"", "\"points\":1");
         }

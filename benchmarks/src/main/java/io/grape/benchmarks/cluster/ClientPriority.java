@@ -14,9 +14,10 @@ public final class ClientPriority {
 
     private ClientPriority() {}
 
-    /** Raises the polling threads of the clients that are open now, and says in a report whether the system allowed it. */
+    /** Raises the polling threads of the clients that are open now, and the JVM's that they wait for; says in a report whether the system allowed it. */
     public static void ofPollers(Report report) {
         boolean isFirst = ThreadPriority.setOf(POLLING_THREAD, NICE) > 0;
+        ThreadPriority.setOfJvm(NICE);
         report.fact("nice value of the client that measures", isFirst ? Integer.toString(NICE) : "unchanged");
     }
 

@@ -11,6 +11,6 @@ final class MemberPriority {
     /** Lets the calling thread, all that it starts, and the JVM's first compiler go before others. */
     static void raise() {
         ThreadPriority.add(FIRST);
-        ThreadPriority.setOf("C1 CompilerThre", FIRST);
+        ThreadPriority.setOfJvm(FIRST);
     }
 }

@@ -4,10 +4,14 @@ import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.Formation;
 import java.io.PrintWriter;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** A node as the work of this process. */
 final class ServedNode {
+    private static final long FIRST_ANSWERS_NS = TimeUnit.SECONDS.toNanos(1);
+
     private ServedNode() {}
 
     /**
@@ -21,9 +25,19 @@ final class ServedNode {
             // closed.
             Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
             print(node, out);
+            collectWhileNobodyWaits();
             node.awaitShutdown();
         }
         return ExitCode.OK;
+    }
+
+    /**
+     * What a start leaves on the heap lives for good, and the first two collections would copy all of it, by when the node leads groups. One
+     * collection moves it out of their way now: behind the first answers of a node that is alone, and before one of several is counted on.
+     */
+    private static void collectWhileNobodyWaits() {
+        LockSupport.parkNanos(FIRST_ANSWERS_NS);
+        System.gc();
     }
 
     private static void print(GrapeNode node, PrintWriter out) {

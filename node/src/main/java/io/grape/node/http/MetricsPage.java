@@ -14,7 +14,9 @@ import io.prometheus.metrics.instrumentation.jvm.JvmNativeMemoryMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
 import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +52,7 @@ final class MetricsPage implements HttpHandler {
 
     /** One by one: {@code JvmMetrics} keeps every registry that it was given for good, and with it everything of a closed node. */
     private void registerJvm() {
-        JvmThreadsMetrics.builder().register(registry);
+        JvmThreadsMetrics.builder().register(withoutDeadlocks());
         JvmBufferPoolMetrics.builder().register(registry);
         JvmClassLoadingMetrics.builder().register(registry);
         JvmCompilationMetrics.builder().register(registry);
@@ -60,5 +62,18 @@ final class MetricsPage implements HttpHandler {
         JvmNativeMemoryMetrics.builder().register(registry);
         JvmRuntimeInfoMetric.builder().register(registry);
         ProcessMetrics.builder().register(registry);
+    }
+
+    /** To look for deadlocks the JVM stops every thread, twice for each reading of the page. */
+    private PrometheusRegistry withoutDeadlocks() {
+        return new PrometheusRegistry() {
+            @Override
+            public void register(Collector collector) {
+                MetricFamilyDescriptor family = collector.getMetricFamilyDescriptor();
+                if (family == null || !family.getPrometheusName().startsWith("jvm_threads_deadlocked")) {
+                    registry.register(collector);
+                }
+            }
+        };
     }
 }

@@ -28,6 +28,12 @@ public final class ThreadPriority {
 
     private static final int CALLER = 0;
 
+    /** The first compiler, whose code is quickly made and several times as fast as none. Its name is cut to what the system knows of it. */
+    private static final String FIRST_COMPILER = "C1 CompilerThre";
+
+    /** Runs whatever stops all other threads, the serial collector above all. */
+    private static final String AT_SAFEPOINTS = "VM Thread";
+
     private ThreadPriority() {}
 
     /**
@@ -69,6 +75,19 @@ public final class ThreadPriority {
         if (isOfThreads()) {
             set(CALLER, 0);
         }
+    }
+
+    /**
+     * Sets the nice value of the JVM's threads that all others wait for: the first compiler, and the one that works while the world stands still. Beside
+     * processes whose threads go first they would get a tenth of a core, and a collection would take ten times as long.
+     *
+     * @param steps from the value of the process
+     * @return how many threads have the value now
+     */
+    public static int setOfJvm(int steps) {
+        // All threads of its process wait for it, so it goes before any one of another process, if it may.
+        int collectors = setOf(AT_SAFEPOINTS, 2 * steps);
+        return setOf(FIRST_COMPILER, steps) + (collectors > 0 ? collectors : setOf(AT_SAFEPOINTS, steps));
     }
 
     /**

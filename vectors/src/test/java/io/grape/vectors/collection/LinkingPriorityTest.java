@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -92,6 +93,31 @@ class LinkingPriorityTest {
     }
 
     @Test
+    void theCollectorGoesBeforeThoseThatGoFirst() throws IOException {
+        assumeTrue(on(Thread::new, () -> ThreadPriority.add(-2)), "nobody may go first here");
+        try {
+            ThreadPriority.setOfJvm(-1);
+
+            assertThat(niceOf("VM Thread")).isEqualTo(nice() - 2);
+            assertThat(niceOf("C1 CompilerThre")).isEqualTo(nice() - 1);
+        } finally {
+            ThreadPriority.setOfJvm(0);
+        }
+    }
+
+    private static int niceOf(String name) throws IOException {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+            // The JVM's own are the oldest, and do not end.
+            for (Path thread : threads.toList()) {
+                if (Files.readString(thread.resolve("comm")).strip().equals(name)) {
+                    return nice(thread);
+                }
+            }
+        }
+        throw new AssertionError("no thread is called " + name);
+    }
+
+    @Test
     void anOrdinaryThreadDoesNotInheritThePriorityOfOneThatGoesFirst() {
         int[] values = on(Thread::new, () -> {
             ThreadPriority.add(-3);
@@ -136,8 +162,12 @@ class LinkingPriorityTest {
 
     /** See proc_pid_stat(5); the name may hold spaces, so fields are counted from behind it. */
     private static int nice() {
+        return nice(Path.of("/proc/thread-self"));
+    }
+
+    private static int nice(Path thread) {
         try {
-            String stat = Files.readString(Path.of("/proc/thread-self/stat"));
+            String stat = Files.readString(thread.resolve("stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             return Integer.parseInt(fields[NICE_FIELD_AFTER_NAME]);
         } catch (IOException e) {
