@@ -20,6 +20,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.demo.cluster.Await;
+import io.grape.shards.ShardTable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +139,7 @@ public final class GrowthBenchmark {
             ingest(client, collection, foreground);
             cluster.awaitLinked(PATIENCE); // or the phase before, which the others are compared with, would be slower
             ClientPriority.ofPollers(users);
+            var _ = data.look();
             say("points are there; the phase before begins");
             stretch(foreground, settings.seconds() / 2); // warms up
             row("before", stretch(foreground, settings.seconds()));
@@ -156,7 +159,8 @@ public final class GrowthBenchmark {
                     List.of(
                             new Step("nodes 4 and 5 are drained", this::drain),
                             new Step("node 1 is killed, the drain goes on", this::killTheFirst),
-                            new Step("nodes 4 and 5 leave", this::leave)));
+                            new Step("nodes 4 and 5 leave", this::leave),
+                            new Step("their groups hand their shards on", this::retire)));
             row("after", stretch(foreground, settings.seconds()));
             check(client, collection, foreground);
         }
@@ -200,11 +204,9 @@ public final class GrowthBenchmark {
 
     private void change(String name, Foreground foreground, GrapeClient operator, List<Step> steps) throws IOException {
         Seen all = Seen.NOTHING;
-        var _ = data.look();
         for (Step step : steps) {
             Seen seen = step(step, foreground, operator);
             row(step.name(), seen);
-            moved(step.name(), data.look(), seen.searches().seconds());
             all = all.plus(seen);
         }
         row(name + ", all of it", all);
@@ -216,7 +218,12 @@ public final class GrowthBenchmark {
         Thread thread = new Thread(
                 () -> {
                     try {
+                        long beginNs = System.nanoTime();
                         step.action().run(operator);
+                        double seconds = (System.nanoTime() - beginNs) / 1e9;
+                        // Young nodes take seconds to answer this. Users go on meanwhile, or that time would be in no
+                        // row.
+                        moved(step.name(), data.look(), seconds);
                     } catch (IOException | RuntimeException failed) {
                         failure.set(failed);
                     }
@@ -297,6 +304,22 @@ public final class GrowthBenchmark {
             await(operator, "node " + gone + " to have left", placement -> !placement.hasNode(gone));
             cluster.processes().stop(gone, Duration.ofSeconds(30));
         }
+    }
+
+    /** The groups that came with the nodes go after them. */
+    private void retire(GrapeClient operator) {
+        Await.until(
+                "the shards to be back with three groups",
+                PATIENCE,
+                () -> isDone(operator) && owners(operator) == FIRST);
+    }
+
+    private static long owners(GrapeClient operator) {
+        ShardTable table = operator.shards().table();
+        return IntStream.range(0, table.shardCount())
+                .map(table::groupOf)
+                .distinct()
+                .count();
     }
 
     private void killAndRestart(int node) throws IOException {
