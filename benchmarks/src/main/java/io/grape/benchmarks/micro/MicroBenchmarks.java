@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 /**
  * Runs the JMH benchmarks and ends with one table and one JSON file. Forks get the flags of this JVM.
  *
- * <p>Quick runs measure three times half a second in one fork: good for the allocation gate, not for figures.
+ * <p>Quick runs measure three times a quarter of a second in one fork: to see that it works, not for figures.
  */
 public final class MicroBenchmarks {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
@@ -51,12 +51,12 @@ public final class MicroBenchmarks {
             options.include("io\\.grape\\.benchmarks\\.micro\\..*");
         }
         if (quick) {
-            TimeValue half = TimeValue.milliseconds(500);
+            TimeValue quarter = TimeValue.milliseconds(250);
             options.forks(1)
                     .warmupIterations(3)
-                    .warmupTime(half)
+                    .warmupTime(quarter)
                     .measurementIterations(3)
-                    .measurementTime(half);
+                    .measurementTime(quarter);
         }
         return new Runner(options.build()).run();
     }
