@@ -41,14 +41,14 @@ static std::vector<float> read_floats(const std::string& path, size_t count) {
 
 int main(int argc, char** argv) {
     if (argc != 10) {
-        std::cerr << "usage: build|serve base queries rows queries dimension angular|euclidean directory threads\n";
+        std::cerr << "usage: build|serve base queries rows queries dimension cosine|dot|euclidean directory threads\n";
         return 64;
     }
     const std::string mode = argv[1];
     const size_t rows = std::stoul(argv[4]), queries = std::stoul(argv[5]), dimension = std::stoul(argv[6]);
     const std::string file = std::string(argv[8]) + "/index";
     std::unique_ptr<hnswlib::SpaceInterface<float>> space;
-    if (std::strcmp(argv[7], "angular") == 0) {
+    if (std::strcmp(argv[7], "euclidean") != 0) {
         space.reset(new hnswlib::InnerProductSpace(dimension));
     } else {
         space.reset(new hnswlib::L2Space(dimension));

@@ -13,7 +13,7 @@ const d = Number(dimension);
 const file = path.join(directory, 'index');
 
 function open(beam) {
-    return new compiled.CompiledIndex(d, metric === 'angular' ? 'ip' : 'l2sq', 'f32', 16, 200, beam, false);
+    return new compiled.CompiledIndex(d, metric === 'euclidean' ? 'l2sq' : 'ip', 'f32', 16, 200, beam, false);
 }
 
 function read(name, count) {

@@ -8,7 +8,6 @@ import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.HotPath;
-import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorCheck;
 import io.grape.vectors.model.VectorShape;
@@ -296,7 +295,7 @@ public final class PointStore implements AutoCloseable {
      * files of its own, counted against the budget and kept by checkpoints; what was linked at the last one is there
      * again at once, what is damaged is built anew. Any thread, one at a time.
      *
-     * @throws VectorsException INVALID_CONFIG under {@link Metric#DOT}, which is no metric a graph could follow; DISK_FULL
+     * @throws VectorsException DISK_FULL
      */
     public GraphIndexer newIndexer(GraphConfig graphConfig) {
         requireOpen();

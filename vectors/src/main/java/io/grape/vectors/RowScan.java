@@ -237,7 +237,7 @@ final class RowScan {
     /**
      * Scores one row as a scan does, bit by bit, and keeps it if it is good enough.
      *
-     * @return its squared distance, under cosine of the vectors scaled to length 1; no measure under dot
+     * @return its squared distance, under cosine of the vectors scaled to length 1; under dot its product, negated
      */
     @HotPath
     float offerExactly(Segment segment, int ordinal) {

@@ -2,10 +2,7 @@ package io.grape.vectors;
 
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.VectorGraph;
-import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorShape;
-import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.tail.TailCodes;
 
@@ -18,9 +15,6 @@ import io.grape.vectors.tail.TailCodes;
 record StoreGraph(VectorGraph graph, TailCodes tail) {
     /** Throws if a store of a shape cannot have such a graph, or has one. */
     static void requireFitting(VectorShape shape, GraphConfig config, boolean hasOne) {
-        if (shape.metric() == Metric.DOT) {
-            throw new VectorsException(Reason.INVALID_CONFIG, "inner products are searched exactly; no graph for them");
-        }
         if (hasOne || config.dimension() != shape.dimension()) {
             throw new IllegalStateException("one graph a store, of the store's dimension");
         }

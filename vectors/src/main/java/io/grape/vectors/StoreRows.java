@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import io.grape.vectors.graph.RowDistance;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Metric;
@@ -14,14 +15,14 @@ final class StoreRows implements RowVectors {
     private final int capacity;
     private final int shift;
     private final int strideBytes;
-    private final boolean scaled;
+    private final Metric metric;
 
     StoreRows(RowTable rows, PointStoreConfig config) {
         this.rows = rows;
         this.capacity = config.segmentRows();
         this.shift = Integer.bitCount(capacity) == 1 ? Integer.numberOfTrailingZeros(capacity) : NO_SHIFT;
         this.strideBytes = config.layout().strideBytes();
-        this.scaled = config.shape().metric() == Metric.COSINE;
+        this.metric = config.shape().metric();
     }
 
     /** Rows a segment holds. */
@@ -85,7 +86,16 @@ final class StoreRows implements RowVectors {
     @HotPath
     @Override
     public float scale(int row) {
-        return scaled ? of(row).inverseNorm(ordinal(row)) : 1;
+        if (metric == Metric.COSINE) {
+            return of(row).inverseNorm(ordinal(row));
+        }
+        return areInverted() ? RowDistance.inverting(address(row), strideBytes) : 1;
+    }
+
+    @HotPath
+    @Override
+    public boolean areInverted() {
+        return metric == Metric.DOT;
     }
 
     @Override

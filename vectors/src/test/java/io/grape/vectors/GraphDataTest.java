@@ -127,6 +127,9 @@ class GraphDataTest {
             for (int i = 0; i < 4; i++) {
                 int dimension = dimensions[next++ % dimensions.length];
                 all.add(Arguments.of(kind, dimension, i % 2 == 0 ? Metric.EUCLIDEAN : Metric.COSINE));
+                if (i % 2 == kind.ordinal() % 2) {
+                    all.add(Arguments.of(kind, dimension, Metric.DOT));
+                }
             }
         }
         for (int dimension : new int[] {1, 4096}) {

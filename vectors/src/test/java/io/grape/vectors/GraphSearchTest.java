@@ -158,15 +158,12 @@ class GraphSearchTest {
     }
 
     @Test
-    void withoutAGraphTheSearchIsExactAndInnerProductsHaveNone() {
+    void withoutAGraphTheSearchIsExact() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT));
                 Searcher searcher = store.newSearcher()) {
             put(store, 1, 1, 1, 1);
             assertThat(searcher.search(buffer(1, 1), 0, 1, 10)).isEqualTo(1);
             assertThat(searcher.exact()).isTrue();
-            assertThatThrownBy(() -> store.newIndexer(graphConfig(2)))
-                    .isInstanceOfSatisfying(
-                            VectorsException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INVALID_CONFIG));
         }
     }
 

@@ -127,15 +127,12 @@ class VectorCollectionTest {
     }
 
     @Test
-    void innerProductsAndCollectionsWithoutIndexHaveNoGraph() {
-        try (VectorCollection dot =
-                        VectorCollection.open(config(directory.resolve("dot"), DIMENSION, Metric.DOT), index(10, 1));
-                VectorCollection off = VectorCollection.open(
-                        config(directory.resolve("off"), DIMENSION, Metric.COSINE), IndexConfig.none(DIMENSION))) {
-            fill(dot, 0, 50);
+    void aCollectionWithoutIndexHasNoGraph() {
+        try (VectorCollection off =
+                VectorCollection.open(config(directory, DIMENSION, Metric.COSINE), IndexConfig.none(DIMENSION))) {
             fill(off, 0, 50);
-            assertThat(dot.buildWork(10) + off.buildWork(10)).isZero();
-            assertThat(dot.stats().index()).isEqualTo(IndexState.OFF);
+            assertThat(off.buildWork(10)).isZero();
+            assertThat(off.stats().index()).isEqualTo(IndexState.OFF);
             assertThat(off.isTailFull()).isFalse();
             off.checkpointIndex();
         }

@@ -35,7 +35,7 @@ final class VectorsCommand implements Callable<Integer> {
             names = "--set",
             split = ",",
             defaultValue = "glove-100",
-            description = "glove-100, minilm-384, mnist-784 (default: ${DEFAULT-VALUE}).")
+            description = "glove-100, glove-100-dot, minilm-384, mnist-784 (default: ${DEFAULT-VALUE}).")
     private List<String> sets;
 
     @Option(names = "--rows", defaultValue = "2147483647", description = "Most rows of each set (default: all).")

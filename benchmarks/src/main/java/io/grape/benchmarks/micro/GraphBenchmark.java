@@ -53,6 +53,9 @@ public class GraphBenchmark {
     @Param({"32", "128"})
     public int beam;
 
+    @Param({"EUCLIDEAN"})
+    public Metric metric = Metric.EUCLIDEAN;
+
     private Path directory = Path.of("");
     private VectorCollection collection;
     private Searcher searcher;
@@ -70,7 +73,7 @@ public class GraphBenchmark {
         directory = Files.createTempDirectory("graph-benchmark");
         PointStoreConfig config = new PointStoreConfig(
                 directory,
-                new VectorShape(dimension, Metric.EUCLIDEAN),
+                new VectorShape(dimension, metric),
                 SEGMENT_ROWS,
                 EXTENT_BYTES,
                 BUDGET_BYTES,

@@ -46,7 +46,8 @@ final class GrapeContender implements Contender {
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");
                 String text = Files.readString(file).replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");
-                Files.writeString(file, text + "aeron:\n  idle: " + idle + "\n");
+                // The peers replicate and answer, and so do ours: no graph is built.
+                Files.writeString(file, text + "aeron:\n  idle: " + idle + "\nindex:\n  enabled: false\n");
             }
             cluster.startAll();
             return new GrapeContender(cluster);

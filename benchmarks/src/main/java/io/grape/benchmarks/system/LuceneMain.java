@@ -4,6 +4,7 @@ import io.grape.benchmarks.cluster.ClosedLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ final class LuceneMain {
         VectorSet set = new VectorSet(
                 given.get(0),
                 Integer.parseInt(given.get(1)),
-                Boolean.parseBoolean(given.get(8)),
+                Metric.valueOf(given.get(8)),
                 Integer.parseInt(given.get(2)),
                 Integer.parseInt(given.get(3)),
                 Path.of(given.get(4)));

@@ -187,7 +187,7 @@ public final class SystemBenchmark {
                 home.resolve("lucene").toString(),
                 Double.toString(settings.seconds()),
                 Integer.toString(settings.inFlight()),
-                Boolean.toString(set.angular())));
+                set.metric().name()));
         LUCENE_WIDTHS.forEach(width -> arguments.add(Integer.toString(width)));
         try (ChildJvm child = ChildJvm.start(LuceneMain.class, LUCENE_HEAP, home.resolve("lucene.log"), arguments)) {
             child.await(LUCENE_PATIENCE);

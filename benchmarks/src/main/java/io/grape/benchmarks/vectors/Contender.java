@@ -4,6 +4,7 @@ import io.grape.benchmarks.vectors.data.VectorSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * An index to be built and searched.
@@ -36,7 +37,7 @@ record Contender(String label, String engine, int threads, List<String> driver) 
                 Integer.toString(set.rows()),
                 Integer.toString(set.queries()),
                 Integer.toString(set.dimension()),
-                set.angular() ? "angular" : "euclidean",
+                set.metric().name().toLowerCase(Locale.ROOT),
                 directory(set).toString(),
                 Integer.toString(threads)));
         return command;

@@ -42,7 +42,7 @@ public record VectorsResult(
                 .fact(
                         "vectors",
                         set.rows() + " of " + set.dimension() + " components, "
-                                + (set.angular() ? "angular" : "Euclidean"))
+                                + set.metric().name().toLowerCase(Locale.ROOT))
                 .fact("queries", set.queries() + " held out, one at a time, one thread; the ten nearest");
     }
 

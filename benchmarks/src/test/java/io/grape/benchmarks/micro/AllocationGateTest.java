@@ -3,12 +3,13 @@ package io.grape.benchmarks.micro;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Bytes per operation of what runs for every message, by the JVM's own counter: a gate on allocation, never on time. The
@@ -51,9 +52,10 @@ class AllocationGateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {8, 200})
-    void searchingAndAddingAllocateNothing(int dimension) throws IOException {
+    @CsvSource({"8, EUCLIDEAN", "200, EUCLIDEAN", "200, DOT"})
+    void searchingAndAddingAllocateNothing(int dimension, Metric metric) throws IOException {
         GraphBenchmark graph = new GraphBenchmark();
+        graph.metric = metric;
         graph.points = 1_000;
         graph.dimension = dimension;
         graph.beam = 16;

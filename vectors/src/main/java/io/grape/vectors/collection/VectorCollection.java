@@ -8,7 +8,6 @@ import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.HotPath;
-import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
@@ -39,7 +38,6 @@ public final class VectorCollection implements AutoCloseable {
 
     private final PointStore store;
     private final IndexConfig config;
-    private final boolean mayHaveGraph;
     private final long maxTailRows;
     private final Flood flood = new Flood();
     private volatile @Nullable GraphIndexer indexer;
@@ -50,10 +48,9 @@ public final class VectorCollection implements AutoCloseable {
     private VectorCollection(PointStore store, IndexConfig config) {
         this.store = store;
         this.config = config;
-        this.mayHaveGraph = config.enabled() && store.shape().metric() != Metric.DOT;
         this.maxTailRows =
                 config.maxTailBytes() / DistanceKernel.strideBytes(store.shape().dimension());
-        this.state = mayHaveGraph ? IndexState.SMALL : IndexState.OFF;
+        this.state = config.enabled() ? IndexState.SMALL : IndexState.OFF;
     }
 
     /**
@@ -84,7 +81,7 @@ public final class VectorCollection implements AutoCloseable {
     /** Searches need not wait for the builder where there is a graph already. */
     private VectorCollection withKeptGraph() {
         try {
-            if (mayHaveGraph && VectorGraph.exists(store.directory())) {
+            if (config.enabled() && VectorGraph.exists(store.directory())) {
                 openGraph();
             }
             return this;
@@ -160,7 +157,7 @@ public final class VectorCollection implements AutoCloseable {
             return linking.backlog();
         }
         long rows = store.rowCount();
-        return mayHaveGraph && rows >= config.minRows() ? rows : 0;
+        return config.enabled() && rows >= config.minRows() ? rows : 0;
     }
 
     /** Whether the writer should wait until the builder has caught up. */
@@ -256,7 +253,7 @@ public final class VectorCollection implements AutoCloseable {
      */
     public int buildWork(int limit) {
         int checkpointed = checkpointWork();
-        if (!mayHaveGraph) {
+        if (!config.enabled()) {
             return checkpointed;
         }
         try {

@@ -25,6 +25,7 @@ final class BeamSearch implements AutoCloseable {
     private static final float ERRORS = 2.5f;
 
     private final NodeFiles nodes;
+    private final boolean byProducts;
     private final Arena arena = Arena.ofShared();
     private final CodeScan scan;
     private final float[] vector;
@@ -55,9 +56,11 @@ final class BeamSearch implements AutoCloseable {
 
     private int ahead;
 
-    BeamSearch(NodeFiles nodes) {
+    /** @param byProducts whether an estimate is a negated inner product with an {@linkplain RowVectors#areInverted inverted} row, and no distance */
+    BeamSearch(NodeFiles nodes, boolean byProducts) {
         this.nodes = nodes;
-        this.scan = new CodeScan(nodes, arena);
+        this.byProducts = byProducts;
+        this.scan = new CodeScan(nodes, arena, byProducts);
         this.vector = new float[nodes.layout().paddedDimension()];
     }
 
@@ -83,7 +86,8 @@ final class BeamSearch implements AutoCloseable {
     @HotPath
     void lookUpTo(int place, int width, DistanceGrowth growth) {
         anchor = place;
-        least = DistanceGrowth.least(width, place);
+        // Products do not grow as distances do.
+        least = byProducts ? width : DistanceGrowth.least(width, place);
         factor = growth.factor(width, place);
     }
 
@@ -105,7 +109,8 @@ final class BeamSearch implements AutoCloseable {
             visited[without >>> 6] = 1L << without;
             touched[touchedCount++] = without;
         }
-        EntryGroups groups = entries.groups();
+        // The group of a far cluster is that of the nearest head, which need not be one with a large product.
+        EntryGroups groups = byProducts ? null : entries.groups();
         if (groups == null) {
             enterAll(entries);
         } else {
@@ -308,8 +313,8 @@ final class BeamSearch implements AutoCloseable {
     /** Puts a node into the beam by its estimate; returns its place, or the width if it found none. */
     @HotPath
     private int offer(int node, float estimate, int width) {
-        // Non-negative floats sort as their bits do.
-        long key = (long) Float.floatToRawIntBits(Math.max(0, estimate)) << 32 | (long) (Integer.MAX_VALUE - node) << 1;
+        int bits = Float.floatToRawIntBits(byProducts ? estimate : Math.max(0, estimate));
+        long key = (long) sortable(bits) << 32 | (long) (Integer.MAX_VALUE - node) << 1;
         if (beamCount == width && key >= beam[width - 1]) {
             return width;
         }
@@ -324,6 +329,12 @@ final class BeamSearch implements AutoCloseable {
         beam[low] = key;
         beamCount = Math.min(beamCount + 1, width);
         return low;
+    }
+
+    /** Turns the bits of a float into a number that sorts as the float does, and back. */
+    @HotPath
+    private static int sortable(int bits) {
+        return bits ^ (bits >> (Integer.SIZE - 1) >>> 1);
     }
 
     private void reset(int bound, int width) {
@@ -361,7 +372,7 @@ final class BeamSearch implements AutoCloseable {
     /** Its estimated squared distance. */
     @HotPath
     float estimate(int i) {
-        return Float.intBitsToFloat((int) (beam[i] >>> 32));
+        return Float.intBitsToFloat(sortable((int) (beam[i] >>> 32)));
     }
 
     /** What was read ahead, so that reading it is not left out. */

@@ -10,7 +10,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Estimates squared distances of nodes to a query from their 4-bit codes.
+ * Estimates squared distances of nodes to a query from their 4-bit codes, or negated inner products with the rows that the codes are the
+ * {@linkplain RowVectors#areInverted mirror images} of.
  *
  * <p>The query is rounded to {@value #QUERY_LEVELS} steps to either side; its error is a tenth of the code's. A product
  * of levels is below 2^11, so 16-bit lanes hold the sum of eight. What lies
@@ -45,19 +46,23 @@ final class CodeScan {
     private final int[] sums = new int[NodeLayout.DEGREE + 1];
     private final float errorOfUnit;
     private final boolean hasSigns;
+    private final boolean byProducts;
     private final SignScan signs;
     private float squaredLength;
     private float step;
     private float middle;
     private long touched;
 
-    CodeScan(NodeFiles nodes, Arena arena) {
+    CodeScan(NodeFiles nodes, Arena arena, boolean byProducts) {
         NodeLayout layout = nodes.layout();
         this.nodes = nodes;
         this.factorOffset = layout.factorOffset();
         this.normOffset = layout.normOffset();
         this.levelOffset = layout.levelOffset();
-        this.headBytes = layout.hasSigns() ? layout.levelOffset() : layout.codeStride();
+        this.byProducts = byProducts;
+        // What signs say is a bound of a distance.
+        this.hasSigns = layout.hasSigns() && !byProducts;
+        this.headBytes = hasSigns ? layout.levelOffset() : layout.codeStride();
         this.words = layout.words();
         this.vectors = (words + LANES - 1) / LANES;
         // The four nibbles of a word have their weights in four vectors behind each other.
@@ -66,7 +71,6 @@ final class CodeScan {
         this.shiftedWeights = new short[layout.paddedDimension()];
         this.codeWords = new short[words];
         this.errorOfUnit = 4 * NodeCode.ERROR / (float) Math.sqrt(layout.paddedDimension());
-        this.hasSigns = layout.hasSigns();
         this.signs = new SignScan(layout, arena);
     }
 
@@ -145,7 +149,7 @@ final class CodeScan {
             CodeSums.ofLong(weights.address(), vectors, addresses, levelOffset, left, sums);
         }
         for (int i = 0; i < left; i++) {
-            estimates[i] = distance(addresses[i], sums[i]);
+            estimates[i] = byProducts ? negatedProduct(addresses[i], sums[i]) : distance(addresses[i], sums[i]);
         }
         return left;
     }
@@ -175,6 +179,13 @@ final class CodeScan {
         return squaredLength
                 + AddressSpace.ALL.get(FLOAT, code + normOffset)
                 - 2 * AddressSpace.ALL.get(FLOAT, code + factorOffset) * product;
+    }
+
+    /** A row is its mirror image over the squared length of that. */
+    @HotPath
+    private float negatedProduct(long code, int sum) {
+        float ofImage = AddressSpace.ALL.get(FLOAT, code + factorOffset) * (step * (sum - middle));
+        return -ofImage / Math.max(Float.MIN_NORMAL, AddressSpace.ALL.get(FLOAT, code + normOffset));
     }
 
     /** Twice the standard error of an estimate near the query. */

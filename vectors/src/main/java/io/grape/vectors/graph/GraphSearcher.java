@@ -11,7 +11,7 @@ public final class GraphSearcher implements AutoCloseable {
 
     public GraphSearcher(VectorGraph graph) {
         this.graph = graph;
-        this.search = new BeamSearch(graph.nodes());
+        this.search = new BeamSearch(graph.nodes(), graph.isOfProducts());
     }
 
     /** Where the query goes: {@code dimension} components; the rest must be zero when {@link #search} is called. */
@@ -97,7 +97,7 @@ public final class GraphSearcher implements AutoCloseable {
         return search.node(i);
     }
 
-    /** Its estimated squared distance. */
+    /** Its estimated squared distance; of inverted rows its product with the query, negated. */
     @HotPath
     public float estimate(int i) {
         return search.estimate(i);

@@ -40,7 +40,7 @@ public final class Linker implements AutoCloseable {
         this.graph = graph;
         this.nodes = nodes;
         this.rows = rows;
-        this.search = new BeamSearch(nodes);
+        this.search = new BeamSearch(nodes, false);
         this.edges = new EdgeSelection(rows);
         this.writer = new EdgeWriter(nodes, locks, rows);
         this.dimension = graph.config().dimension();

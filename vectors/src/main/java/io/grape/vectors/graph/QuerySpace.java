@@ -28,6 +28,10 @@ final class QuerySpace {
      * so far away that the codes of the rest are all alike.
      */
     static float[] mean(RowVectors rows, GraphConfig config) {
+        if (rows.areInverted()) {
+            // A code must tell the length of its row.
+            return new float[config.dimension()];
+        }
         BitSet counted = new BitSet();
         counted.set(0, config.firstRows());
         float[] mean = mean(rows, config.dimension(), counted);

@@ -24,7 +24,7 @@ public final class RecallSampler implements AutoCloseable {
     RecallSampler(VectorGraph graph, RowVectors rows) {
         this.graph = graph;
         this.rows = rows;
-        this.search = new BeamSearch(graph.nodes());
+        this.search = new BeamSearch(graph.nodes(), graph.isOfProducts());
     }
 
     /**

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
  *
  * <p>With vectors and without the sum is the same to the last bit: replicas come to use them at different rows, and choose the same edges.
  */
-final class RowDistance {
+public final class RowDistance {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     /** Of a vector of this machine. */
@@ -21,7 +21,17 @@ final class RowDistance {
     private static final float LEAST_SCALE = 1e-12f;
     private static final float LARGEST_SCALE = 1e12f;
 
+    /** Of a row whose mirror image can still be squared. */
+    private static final float LEAST_SQUARED_LENGTH = 1e-36f;
+
     private RowDistance() {}
+
+    /** Returns the scale of a row where {@link RowVectors#areInverted}; 0 if it has next to no length, and so no product with anything. */
+    @HotPath
+    public static float inverting(long row, int bytes) {
+        float squared = ordered(row, 1, row, 0, bytes);
+        return squared < LEAST_SQUARED_LENGTH ? 0 : 1 / squared;
+    }
 
     /**
      * Of rows that begin at addresses of {@code AddressSpace.ALL}.

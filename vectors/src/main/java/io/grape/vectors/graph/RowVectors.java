@@ -29,6 +29,15 @@ public interface RowVectors {
     /** What its components are multiplied by. */
     float scale(int row);
 
+    /**
+     * Whether the scale is one over the squared length, and searches ask for the largest inner product. That mirrors every row in the unit sphere:
+     * long rows, which are the answers, come to lie near each other, and a graph by their Euclidean distances leads a search by inner products from one to
+     * the next (Zhou, Tan, Xu and Li, "Moebius transformation for fast inner product search on graph", NeurIPS 2019).
+     */
+    default boolean areInverted() {
+        return false;
+    }
+
     /** Length of a padded vector. */
     int strideBytes();
 

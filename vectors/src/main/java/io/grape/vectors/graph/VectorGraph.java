@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A graph over the rows 0, 1, 2... of a store, as far as they were linked.
  *
- * <p>Distances are squared Euclidean; a cosine store scales its vectors to length 1. Threads: each {@link Linker} and
+ * <p>Distances are squared Euclidean; rows are scaled for other metrics, see {@link RowVectors}. Threads: each {@link Linker} and
  * the one {@link GraphSweep} belong to a thread; searches by pinned readers meanwhile, each with a {@link
  * GraphSearcher}. The graph is derived state: {@link #checkpoint} makes it durable, and what is damaged or was built otherwise is built again.
  */
@@ -428,6 +428,12 @@ public final class VectorGraph implements AutoCloseable {
 
     NodeFiles nodes() {
         return nodes;
+    }
+
+    /** Whether searches ask for the largest inner product. */
+    @HotPath
+    boolean isOfProducts() {
+        return rows.areInverted();
     }
 
     /** There is one as soon as a row is linked. */

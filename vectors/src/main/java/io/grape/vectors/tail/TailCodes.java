@@ -138,9 +138,9 @@ public final class TailCodes {
         return Kernels.usesVectors() ? window : NONE;
     }
 
-    /** Somebody is going to search. */
+    /** Somebody is going to search. Who does by inner products compares every row: these codes tell distances. */
     void searched() {
-        isSearched = true;
+        isSearched = !rows.areInverted();
     }
 
     /** A search reads the codes. */

@@ -115,7 +115,7 @@ class CodeScanProperty {
                 distances[node] = squaredDistance(query, vector);
                 NodeCode.write(vector, memory, nodes.codeOffset(node), layout);
             }
-            CodeScan scan = new CodeScan(nodes, arena);
+            CodeScan scan = new CodeScan(nodes, arena, false);
             scan.prepare(query);
             float[] estimates = new float[NODES + 1];
             assertThat(scan.scan(numbers.clone(), NODES, Float.POSITIVE_INFINITY, estimates))
@@ -168,7 +168,7 @@ class CodeScanProperty {
                 numbers[node] = node;
                 NodeCode.write(vectors[node], memory, nodes.codeOffset(node), layout);
             }
-            CodeScan scan = new CodeScan(nodes, arena);
+            CodeScan scan = new CodeScan(nodes, arena, false);
             scan.prepare(query);
             float[] estimates = new float[vectors.length + 1];
             scan.scan(numbers, vectors.length, Float.POSITIVE_INFINITY, estimates);

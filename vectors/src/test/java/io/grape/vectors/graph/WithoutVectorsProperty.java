@@ -90,7 +90,7 @@ class WithoutVectorsProperty {
     }
 
     private static float[] estimates(NodeFiles nodes, Arena arena, int[] numbers, float[] query) {
-        CodeScan scan = new CodeScan(nodes, arena);
+        CodeScan scan = new CodeScan(nodes, arena, false);
         scan.prepare(query);
         float[] all = new float[2 * NODES + 2];
         int left = scan.scan(numbers.clone(), NODES, Float.POSITIVE_INFINITY, all);

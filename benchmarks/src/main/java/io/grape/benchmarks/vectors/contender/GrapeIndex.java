@@ -6,7 +6,6 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
-import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorShape;
 import java.io.IOException;
 import java.nio.ByteOrder;
@@ -29,7 +28,7 @@ final class GrapeIndex implements Index {
 
     GrapeIndex(Job job) {
         this.job = job;
-        this.shape = new VectorShape(job.dimension(), job.angular() ? Metric.COSINE : Metric.EUCLIDEAN);
+        this.shape = new VectorShape(job.dimension(), job.metric());
         this.vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
         this.store = PointStore.open(PointStoreConfig.of(job.directory(), shape, BUDGET_BYTES));
     }

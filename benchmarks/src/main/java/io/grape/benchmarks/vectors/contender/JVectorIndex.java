@@ -25,6 +25,7 @@ import io.github.jbellis.jvector.vector.VectorizationProvider;
 import io.github.jbellis.jvector.vector.types.VectorFloat;
 import io.github.jbellis.jvector.vector.types.VectorTypeSupport;
 import io.grape.benchmarks.vectors.data.FloatRows;
+import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +60,9 @@ final class JVectorIndex implements Index {
 
     JVectorIndex(Job job) {
         this.job = job;
-        this.similarity = job.angular() ? VectorSimilarityFunction.DOT_PRODUCT : VectorSimilarityFunction.EUCLIDEAN;
+        this.similarity = job.metric() == Metric.EUCLIDEAN
+                ? VectorSimilarityFunction.EUCLIDEAN
+                : VectorSimilarityFunction.DOT_PRODUCT;
     }
 
     private Path file() {
@@ -76,8 +79,8 @@ final class JVectorIndex implements Index {
                 GraphIndexBuilder builder = new GraphIndexBuilder(
                         scores, job.dimension(), DEGREE, BUILD_BEAM, OVERFLOW, ALPHA, true, true, pool, pool)) {
             ImmutableGraphIndex built = builder.build(vectors);
-            ProductQuantization pq =
-                    ProductQuantization.compute(vectors, subspaces, CLUSTERS, !job.angular(), -1, pool, pool);
+            ProductQuantization pq = ProductQuantization.compute(
+                    vectors, subspaces, CLUSTERS, job.metric() == Metric.EUCLIDEAN, -1, pool, pool);
             PQVectors codes = pq.encodeAll(vectors, pool);
             write(built, vectors, pq, codes);
         }

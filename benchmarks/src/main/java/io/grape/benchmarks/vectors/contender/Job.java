@@ -1,7 +1,9 @@
 package io.grape.benchmarks.vectors.contender;
 
+import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /** What a driver is told on its command line. */
 record Job(
@@ -11,11 +13,9 @@ record Job(
         int rows,
         int queries,
         int dimension,
-        boolean angular,
+        Metric metric,
         Path directory,
         int threads) {
-    static final String ANGULAR = "angular";
-
     static Job parse(List<String> arguments) {
         return new Job(
                 arguments.get(0),
@@ -24,7 +24,7 @@ record Job(
                 Integer.parseInt(arguments.get(3)),
                 Integer.parseInt(arguments.get(4)),
                 Integer.parseInt(arguments.get(5)),
-                arguments.get(6).equals(ANGULAR),
+                Metric.valueOf(arguments.get(6).toUpperCase(Locale.ROOT)),
                 Path.of(arguments.get(7)),
                 Integer.parseInt(arguments.get(8)));
     }

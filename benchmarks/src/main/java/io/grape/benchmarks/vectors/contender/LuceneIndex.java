@@ -39,7 +39,11 @@ final class LuceneIndex implements Index {
 
     LuceneIndex(Job job) throws IOException {
         this.job = job;
-        this.similarity = job.angular() ? VectorSimilarityFunction.DOT_PRODUCT : VectorSimilarityFunction.EUCLIDEAN;
+        this.similarity = switch (job.metric()) {
+            case COSINE -> VectorSimilarityFunction.DOT_PRODUCT;
+            case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
+            case EUCLIDEAN -> VectorSimilarityFunction.EUCLIDEAN;
+        };
         this.files = MMapDirectory.open(job.directory());
     }
 

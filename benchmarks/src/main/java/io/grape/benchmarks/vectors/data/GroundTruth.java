@@ -2,6 +2,7 @@ package io.grape.benchmarks.vectors.data;
 
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -74,7 +75,7 @@ final class GroundTruth {
     }
 
     private void score(DistanceKernel kernel, MemorySegment query, MemorySegment block, float[] scores) {
-        if (set.angular()) {
+        if (set.metric() != Metric.EUCLIDEAN) {
             kernel.dot(query, block, 0, stride, BLOCK_ROWS, scores);
             for (int i = 0; i < BLOCK_ROWS; i++) {
                 scores[i] = -scores[i];
@@ -110,7 +111,7 @@ final class GroundTruth {
             double sum = 0;
             for (int j = 0; j < q.length; j++) {
                 double difference = (double) q[j] - row[j];
-                sum += difference * difference;
+                sum += set.metric() == Metric.DOT ? -(double) q[j] * row[j] : difference * difference;
             }
             distances[i] = sum;
         }
@@ -118,7 +119,7 @@ final class GroundTruth {
         Arrays.sort(sorted);
         for (int i = 0; i < VectorSet.TRUTH; i++) {
             double found = distances[nearest[i]];
-            if (Math.abs(found - sorted[i]) > TOLERANCE * Math.max(1, sorted[i])) {
+            if (Math.abs(found - sorted[i]) > TOLERANCE * Math.max(1, Math.abs(sorted[i]))) {
                 throw new IllegalStateException("query " + query + ": neighbour " + i + " of the exact scan is at "
                         + found + ", that of a float64 scan at " + sorted[i]);
             }

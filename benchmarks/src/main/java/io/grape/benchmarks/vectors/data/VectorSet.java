@@ -1,5 +1,6 @@
 package io.grape.benchmarks.vectors.data;
 
+import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
 
 /**
@@ -7,14 +8,26 @@ import java.nio.file.Path;
  *
  * @param name       as the command knows it
  * @param dimension  components of a vector
- * @param angular    whether vectors have length 1 and inner products count; else Euclidean distances do
+ * @param metric     under cosine the vectors have length 1
  * @param rows       vectors to be found
  * @param queries    held-out vectors
  * @param directory  holds base.f32, queries.f32 and truth.i32
  */
-public record VectorSet(String name, int dimension, boolean angular, int rows, int queries, Path directory) {
+public record VectorSet(String name, int dimension, Metric metric, int rows, int queries, Path directory) {
     /** True neighbours kept of each query. */
     public static final int TRUTH = 10;
+
+    /**
+     * Whether vectors have length 1 and inner products count; else Euclidean distances do.
+     *
+     * @throws IllegalArgumentException for a set of inner products, which is neither
+     */
+    public boolean angular() {
+        if (metric == Metric.DOT) {
+            throw new IllegalArgumentException(name + " is a set for bench vectors alone");
+        }
+        return metric == Metric.COSINE;
+    }
 
     /** The rows. */
     public Path baseFile() {

@@ -1,6 +1,7 @@
 package io.grape.benchmarks.vectors.data;
 
 import io.grape.node.demo.data.VectorFile;
+import io.grape.vectors.model.Metric;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,7 +16,7 @@ import java.util.SplittableRandom;
 /** Prepares sets once; they stay in the work directory. */
 public final class VectorSets {
     /** Names that {@link #prepare} knows. */
-    public static final List<String> NAMES = List.of("glove-100", "minilm-384", "mnist-784");
+    public static final List<String> NAMES = List.of("glove-100", "glove-100-dot", "minilm-384", "mnist-784");
 
     /** Where the tool that embeds glosses leaves them, below the work directory. */
     public static final String GLOSSES = "glosses.f32";
@@ -46,7 +47,8 @@ public final class VectorSets {
      */
     public static VectorSet prepare(String name, Path data, Path work, int maximum) throws IOException {
         return switch (name) {
-            case "glove-100" -> glove(name, require(data.resolve("glove.gvec"), "bin/fetch-data"), work, maximum);
+            case "glove-100", "glove-100-dot" ->
+                glove(name, require(data.resolve("glove.gvec"), "bin/fetch-data"), work, maximum);
             case "minilm-384" -> glosses(name, require(work.resolve(GLOSSES), "grape bench embed"), work, maximum);
             case "mnist-784" ->
                 images(
@@ -81,7 +83,7 @@ public final class VectorSets {
             }
         };
         return write(
-                set(name, dimension, true, rows, work),
+                set(name, dimension, Metric.COSINE, rows, work),
                 source,
                 (row, into) -> source.read(Integer.MAX_VALUE - row, into));
     }
@@ -97,7 +99,9 @@ public final class VectorSets {
         try (VectorFile words = VectorFile.open(file)) {
             int[] order = shuffled(words.count());
             int rows = Math.min(maximum, words.count() - GLOVE_HELD_OUT);
-            VectorSet set = set(name, GLOVE_DIMENSION, true, rows, work);
+            // As they were trained the words have lengths that differ severalfold.
+            Metric metric = name.endsWith("-dot") ? Metric.DOT : Metric.COSINE;
+            VectorSet set = set(name, GLOVE_DIMENSION, metric, rows, work);
             Source queries = (row, into) -> words.vector(order[row], into);
             Source base = (row, into) -> words.vector(order[GLOVE_HELD_OUT + row], into);
             return write(set, base, queries);
@@ -108,7 +112,7 @@ public final class VectorSets {
         FloatRows glosses = FloatRows.map(file, GLOSS_DIMENSION);
         int rows = Math.min(maximum, glosses.count() - QUERIES);
         return write(
-                set(name, GLOSS_DIMENSION, true, rows, work),
+                set(name, GLOSS_DIMENSION, Metric.COSINE, rows, work),
                 (row, into) -> glosses.read(QUERIES + row, into),
                 glosses::read);
     }
@@ -117,16 +121,16 @@ public final class VectorSets {
         try (VectorFile images = VectorFile.open(train);
                 VectorFile others = VectorFile.open(test)) {
             int[] order = shuffled(images.count());
-            VectorSet set = set(name, IMAGE_DIMENSION, false, Math.min(maximum, images.count()), work);
+            VectorSet set = set(name, IMAGE_DIMENSION, Metric.EUCLIDEAN, Math.min(maximum, images.count()), work);
             return write(set, (row, into) -> images.vector(order[row], into), others::vector);
         }
     }
 
-    private static VectorSet set(String name, int dimension, boolean angular, int rows, Path work) {
+    private static VectorSet set(String name, int dimension, Metric metric, int rows, Path work) {
         if (rows < QUERIES) {
             throw new IllegalArgumentException(name + " has " + rows + " rows; at least " + QUERIES + " are needed");
         }
-        return new VectorSet(name, dimension, angular, rows, QUERIES, work.resolve(name + "-" + rows));
+        return new VectorSet(name, dimension, metric, rows, QUERIES, work.resolve(name + "-" + rows));
     }
 
     private static VectorSet write(VectorSet set, Source base, Source queries) throws IOException {
@@ -146,7 +150,7 @@ public final class VectorSets {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
             for (int row = 0; row < count; row++) {
                 source.read(row, vector);
-                if (set.angular()) {
+                if (set.metric() == Metric.COSINE) {
                     normalise(vector);
                 }
                 bytes.asFloatBuffer().put(vector);
