@@ -34,19 +34,21 @@ final class GrapeIndex implements Index {
     }
 
     @Override
-    public void build(int threads) throws IOException, InterruptedException {
+    public void build(int threads) throws IOException {
         GraphIndexer first = indexer();
         FloatRows rows = FloatRows.map(job.base(), job.dimension());
-        float[] row = new float[job.dimension()];
-        for (int i = 0; i < job.rows(); i++) {
-            rows.read(i, row);
-            put(row);
-            store.upsert(0, i, 1, vector, 0, vector, 0, 0);
-        }
         List<Thread> helpers = new ArrayList<>();
+        if (threads == 1) {
+            store(rows);
+        }
         for (int i = 1; i < threads; i++) {
             GraphIndexer helper = first.newHelper();
+            boolean stores = i == 1;
             helpers.add(Thread.ofPlatform().start(() -> {
+                // As in a node, rows are linked while others are stored.
+                if (stores) {
+                    store(rows);
+                }
                 // It has nothing to do now and then, while the first one sees to what is dead.
                 while (first.backlog() > 0) {
                     helper.buildWork(BATCH);
@@ -54,14 +56,23 @@ final class GrapeIndex implements Index {
                 helper.close();
             }));
         }
-        while (first.backlog() > 0) {
+        while (first.backlog() > 0 || helpers.stream().anyMatch(Thread::isAlive)) {
             first.buildWork(BATCH);
         }
-        for (Thread helper : helpers) {
-            helper.join();
+        if (store.size() != job.rows()) {
+            throw new IOException(store.size() + " of " + job.rows() + " rows were stored");
         }
         drain(first);
         store.checkpoint(1);
+    }
+
+    private void store(FloatRows rows) {
+        float[] row = new float[job.dimension()];
+        for (int i = 0; i < job.rows(); i++) {
+            rows.read(i, row);
+            put(row);
+            store.upsert(0, i, 1, vector, 0, vector, 0, 0);
+        }
     }
 
     private static void drain(GraphIndexer indexer) {
