@@ -64,6 +64,7 @@ public final class VectorsComparison {
         int rounds = quick ? 2 : ROUNDS;
         List<DriverProcess> drivers = new ArrayList<>();
         Map<Contender, Curve> curves = new LinkedHashMap<>();
+        Jitter jitter = new Jitter();
         Map<Contender, Double> resident = new LinkedHashMap<>();
         try {
             for (Contender contender : contenders) {
@@ -73,8 +74,10 @@ public final class VectorsComparison {
                 }
             }
             int[] last = warmUp(drivers, beams, truth);
+            jitter.warmUp();
             for (int round = 0; round < rounds; round++) {
                 for (int place = 0; place < beams.length; place++) {
+                    jitter.sample();
                     for (int i = 0; i < drivers.size(); i++) {
                         if (place <= last[i]) {
                             DriverProcess driver = drivers.get(i);
@@ -97,7 +100,7 @@ public final class VectorsComparison {
         for (Contender contender : curves.keySet()) {
             built.put(contender, BuiltIndex.read(contender, set));
         }
-        return new VectorsResult(set, curves, built, resident);
+        return new VectorsResult(set, curves, built, resident, jitter.describe());
     }
 
     private static Curve curve(Map<Contender, Curve> curves, DriverProcess driver) {

@@ -19,7 +19,8 @@ public record VectorsResult(
         VectorSet set,
         Map<Contender, Curve> curves,
         Map<Contender, BuiltIndex> built,
-        Map<Contender, Double> residentBytes) {
+        Map<Contender, Double> residentBytes,
+        String jitter) {
     /** Recalls at which contenders are compared. */
     static final double[] RECALLS = {0.90, 0.95, 0.99};
 
@@ -85,7 +86,8 @@ public record VectorsResult(
                 Axis.logarithmic("p99, microseconds"),
                 lines(Curve.Point::p99Us)));
         return report.fact("to the best peer", "queries per CPU second, divided by those of the best peer")
-                .fact("steady p99", "of each query's median round: without what the machine did to single queries");
+                .fact("steady p99", "of each query's median round: without what the machine did to single queries")
+                .fact("the machine alone, a loop that is always the same", jitter);
     }
 
     /** One line a contender, from the recall at which pictures begin. */
