@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs every benchmark, one after the other. With --quick in short forms, some twenty minutes on two cores: to see that they all work.",
+            "Runs every benchmark, one after the other. With --quick in short forms, less than a quarter of an hour on two cores: to see that they all work.",
             "At full size it takes hours, and needs the data of bin/fetch-data."
         })
 final class AllCommand implements Callable<Integer> {
@@ -113,6 +113,9 @@ final class AllCommand implements Callable<Integer> {
                 "longhaul",
                 "soak")) {
             runs.put(name, List.of(name));
+        }
+        if (quick) {
+            runs.put("replication", List.of("replication", "--policies", "force"));
         }
         List<String> micro = new ArrayList<>(List.of("micro"));
         micro.addAll(quick ? QUICK_MICRO : List.of());

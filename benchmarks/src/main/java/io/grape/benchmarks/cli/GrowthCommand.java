@@ -47,8 +47,8 @@ final class GrowthCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         GrowthBenchmark.Settings settings = bench.isQuick()
-                ? new GrowthBenchmark.Settings(2_000, 50, 50, 4)
-                : new GrowthBenchmark.Settings(points, searches, writes, seconds);
+                ? new GrowthBenchmark.Settings(2_000, 64, 50, 50, 4)
+                : new GrowthBenchmark.Settings(points, 1024, searches, writes, seconds);
         List<Report> reports = GrowthBenchmark.run(directory, settings, bench.writer());
         bench.finish(reports.get(0), "growth");
         bench.finish(reports.get(1), "growth-moved");

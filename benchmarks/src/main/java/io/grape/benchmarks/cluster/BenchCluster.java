@@ -43,13 +43,15 @@ public final class BenchCluster implements AutoCloseable {
      * @param nodes   processes
      * @param groups  that hold points, or 0 for one a member
      * @param replicas of each group, or 0 for one on each node
+     * @param shards  of the cluster, or 0 for as many as usual
      * @param policy  force, async or none
      * @param options of each JVM, the heap among them
      * @param yaml    more of the configuration, whole sections
      */
-    public record Wanted(int nodes, int groups, int replicas, String policy, List<String> options, String yaml) {
+    public record Wanted(
+            int nodes, int groups, int replicas, int shards, String policy, List<String> options, String yaml) {
         /** Three nodes, policy force, everything else as it is by default. */
-        public static final Wanted THREE = new Wanted(3, 0, 0, "force", DEFAULT_HEAP, "");
+        public static final Wanted THREE = new Wanted(3, 0, 0, 0, "force", DEFAULT_HEAP, "");
 
         /** Copies the list. */
         public Wanted {
@@ -58,24 +60,29 @@ public final class BenchCluster implements AutoCloseable {
 
         /** The same with more configuration. */
         public Wanted withYaml(String sections) {
-            return new Wanted(nodes, groups, replicas, policy, options, sections);
+            return new Wanted(nodes, groups, replicas, shards, policy, options, sections);
         }
 
         /** The same with so many groups. */
         public Wanted withGroups(int count) {
-            return new Wanted(nodes, count, replicas, policy, options, yaml);
+            return new Wanted(nodes, count, replicas, shards, policy, options, yaml);
+        }
+
+        /** The same with so many shards. */
+        public Wanted withShards(int count) {
+            return new Wanted(nodes, groups, replicas, count, policy, options, yaml);
         }
 
         /** The same with other options of the JVMs, after those there are. */
         public Wanted withOptions(List<String> more) {
             List<String> all = new ArrayList<>(options);
             all.addAll(more);
-            return new Wanted(nodes, groups, replicas, policy, all, yaml);
+            return new Wanted(nodes, groups, replicas, shards, policy, all, yaml);
         }
 
         /** The same with so many replicas of each group, whatever the number of nodes. */
         public Wanted withReplicas(int count) {
-            return new Wanted(nodes, groups, count, policy, options, yaml);
+            return new Wanted(nodes, groups, count, shards, policy, options, yaml);
         }
     }
 
@@ -96,6 +103,7 @@ public final class BenchCluster implements AutoCloseable {
             Path file = home.resolve("node-" + node).resolve("node.yaml");
             setOfCluster(file, "groups", wanted.groups());
             setOfCluster(file, "replicas", wanted.replicas());
+            setOfCluster(file, "shards", wanted.shards());
             Files.writeString(file, wanted.yaml(), StandardOpenOption.APPEND);
         }
         cluster.startAll();

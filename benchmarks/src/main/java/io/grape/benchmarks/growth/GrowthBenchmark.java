@@ -80,11 +80,12 @@ public final class GrowthBenchmark {
      * How much of it.
      *
      * @param points   that are there before
+     * @param shards   of the cluster; two fifths of them move, twice
      * @param searches a second
      * @param writes   a second, of one point
      * @param seconds  of the phases before and after
      */
-    public record Settings(int points, int searches, int writes, double seconds) {}
+    public record Settings(int points, int shards, int searches, int writes, double seconds) {}
 
     private GrowthBenchmark(Settings settings, BenchCluster cluster, PrintWriter progress, Path home)
             throws IOException {
@@ -95,6 +96,7 @@ public final class GrowthBenchmark {
         this.users = new Report("A cluster that grows from 3 nodes to 5 and shrinks again: what its users see", COLUMNS)
                 .facts(Machine.describe(home))
                 .fact("nodes", "processes on this machine, policy force, " + REPLICAS + " replicas of each group")
+                .fact("shards", Integer.toString(settings.shards()))
                 .fact(
                         "points",
                         settings.points() + " of " + DIMENSION
@@ -115,7 +117,8 @@ public final class GrowthBenchmark {
      */
     public static List<Report> run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
-        try (BenchCluster cluster = BenchCluster.start(home.resolve("nodes"), Wanted.THREE.withReplicas(REPLICAS))) {
+        Wanted wanted = Wanted.THREE.withReplicas(REPLICAS).withShards(settings.shards());
+        try (BenchCluster cluster = BenchCluster.start(home.resolve("nodes"), wanted)) {
             GrowthBenchmark benchmark = new GrowthBenchmark(settings, cluster, progress, home);
             benchmark.measure();
             benchmark.copy(home);

@@ -28,7 +28,7 @@ final class GrapeStore implements Store {
 
     static Store start(int nodes, Path home, int dimension, boolean isAngular) throws IOException {
         BenchCluster cluster =
-                BenchCluster.start(home, new Wanted(nodes, 0, 0, "force", BenchCluster.DEFAULT_HEAP, ""));
+                BenchCluster.start(home, new Wanted(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_HEAP, ""));
         try (GrapeClient client = cluster.connect()) {
             CollectionInfo collection =
                     cluster.collection(client, "points", dimension, isAngular ? Metric.COSINE : Metric.EUCLIDEAN);
