@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs every benchmark, one after the other. With --quick in short forms, less than a quarter of an hour on two cores: to see that they all work.",
+            "Runs every benchmark, one after the other. With --quick in short forms, about a quarter of an hour on two cores: to see that they all work.",
             "At full size it takes hours, and needs the data of bin/fetch-data."
         })
 final class AllCommand implements Callable<Integer> {
