@@ -2,7 +2,7 @@ package io.grape.vectors.collection;
 
 /** What a collection has of a graph. */
 public enum IndexState {
-    /** None, and there will be none: it is switched off, or the metric has none. */
+    /** None, and there will be none: it is switched off. */
     OFF,
     /** None yet: the rows are too few. */
     SMALL,
