@@ -1,6 +1,6 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.node.cli.GrapeCli;
+import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Three node processes of ours. */
+/** Three node processes of ours, started as an operator starts them. */
 final class GrapeContender implements Contender {
     static final String NAME = "grape";
 
@@ -37,11 +37,7 @@ final class GrapeContender implements Contender {
         @Override
         public Contender start(Path directory) throws IOException {
             ClusterSpec spec = new ClusterSpec(
-                    ReplicationBenchmark.MEMBERS,
-                    directory,
-                    GrapeCli.class.getName(),
-                    policy,
-                    ReplicationBenchmark.HEAP);
+                    ReplicationBenchmark.MEMBERS, directory, NodeProgram.of(ReplicationBenchmark.HEAP), policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");

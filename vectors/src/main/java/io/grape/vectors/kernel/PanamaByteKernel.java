@@ -36,10 +36,10 @@ final class PanamaByteKernel implements ByteKernel {
                 ShortVector q = load(query, i);
                 ShortVector even = even(q);
                 ShortVector odd = odd(q);
-                sum0 = sum0.add(products(load(rows, row0 + i), even, odd));
-                sum1 = sum1.add(products(load(rows, row1 + i), even, odd));
-                sum2 = sum2.add(products(load(rows, row2 + i), even, odd));
-                sum3 = sum3.add(products(load(rows, row3 + i), even, odd));
+                sum0 = products(load(rows, row0 + i), even, odd).add(sum0);
+                sum1 = products(load(rows, row1 + i), even, odd).add(sum1);
+                sum2 = products(load(rows, row2 + i), even, odd).add(sum2);
+                sum3 = products(load(rows, row3 + i), even, odd).add(sum3);
             }
             out[row] = sum0.reduceLanes(VectorOperators.ADD);
             out[row + 1] = sum1.reduceLanes(VectorOperators.ADD);
@@ -65,8 +65,8 @@ final class PanamaByteKernel implements ByteKernel {
             for (int i = 0; i < strideBytes; i += STEP) {
                 ShortVector q = load(query, i);
                 ShortVector r = load(rows, at + i);
-                dot = dot.add(products(r, even(q), odd(q)));
-                square = square.add(products(r, even(r), odd(r)));
+                dot = products(r, even(q), odd(q)).add(dot);
+                square = products(r, even(r), odd(r)).add(square);
             }
             dots[row] = dot.reduceLanes(VectorOperators.ADD);
             squares[row] = square.reduceLanes(VectorOperators.ADD);

@@ -53,20 +53,24 @@ final class PanamaFastScan implements FastScan {
                 ByteVector entries = ByteVector.fromMemorySegment(BYTES, table, offset, ORDER);
                 ShortVector codes = ByteVector.fromMemorySegment(BYTES, blocks, at + offset, ORDER)
                         .reinterpretAsShorts();
-                low = low.add(
-                        codes.and(LOW_NIBBLES).or(TABLES).reinterpretAsBytes().selectFrom(entries));
-                high = high.add(codes.lanewise(VectorOperators.LSHR, 4)
+                low = codes.and(LOW_NIBBLES)
+                        .or(TABLES)
+                        .reinterpretAsBytes()
+                        .selectFrom(entries)
+                        .add(low);
+                high = codes.lanewise(VectorOperators.LSHR, 4)
                         .and(LOW_NIBBLES)
                         .or(TABLES)
                         .reinterpretAsBytes()
-                        .selectFrom(entries));
+                        .selectFrom(entries)
+                        .add(high);
             }
             ShortVector lowPairs = low.reinterpretAsShorts();
             ShortVector highPairs = high.reinterpretAsShorts();
-            sum0 = sum0.add(lowPairs.and(LOW_BYTE));
-            sum1 = sum1.add(lowPairs.lanewise(VectorOperators.LSHR, 8));
-            sum2 = sum2.add(highPairs.and(LOW_BYTE));
-            sum3 = sum3.add(highPairs.lanewise(VectorOperators.LSHR, 8));
+            sum0 = lowPairs.and(LOW_BYTE).add(sum0);
+            sum1 = lowPairs.lanewise(VectorOperators.LSHR, 8).add(sum1);
+            sum2 = highPairs.and(LOW_BYTE).add(sum2);
+            sum3 = highPairs.lanewise(VectorOperators.LSHR, 8).add(sum3);
         }
         store(sum0, out, to);
         store(sum1, out, to + 8);

@@ -89,10 +89,14 @@ public final class CodeSums {
                         .reinterpretAsInts();
                 IntVector pairsB = sumB.add(b.lanewise(VectorOperators.LSHR, 12).mul(weights))
                         .reinterpretAsInts();
-                totalA = totalA.add(
-                        pairsA.lanewise(VectorOperators.LSHL, 16).add(pairsA).lanewise(VectorOperators.ASHR, 16));
-                totalB = totalB.add(
-                        pairsB.lanewise(VectorOperators.LSHL, 16).add(pairsB).lanewise(VectorOperators.ASHR, 16));
+                totalA = pairsA.lanewise(VectorOperators.LSHL, 16)
+                        .add(pairsA)
+                        .lanewise(VectorOperators.ASHR, 16)
+                        .add(totalA);
+                totalB = pairsB.lanewise(VectorOperators.LSHL, 16)
+                        .add(pairsB)
+                        .lanewise(VectorOperators.ASHR, 16)
+                        .add(totalB);
             }
             sums[i] = totalA.reduceLanes(VectorOperators.ADD);
             sums[i + 1] = totalB.reduceLanes(VectorOperators.ADD);

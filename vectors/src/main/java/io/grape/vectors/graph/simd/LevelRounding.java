@@ -37,7 +37,7 @@ public final class LevelRounding {
                     .reinterpretAsInts()
                     .sub(magicBits);
             rounded.intoArray(levels, i);
-            sums = sums.add(rounded);
+            sums = rounded.add(sums);
         }
         return sums.reduceLanes(VectorOperators.ADD);
     }
