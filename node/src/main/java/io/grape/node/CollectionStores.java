@@ -1,7 +1,6 @@
 package io.grape.node;
 
 import io.grape.codecs.FaultException;
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.checkpoint.StoreOpener;
 import io.grape.node.checkpoint.StoreSection;
@@ -18,6 +17,7 @@ import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.priority.AwaitedTask;
 import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.DurableFile;
 import io.grape.vectors.segment.StoreManifest;
@@ -25,8 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -53,10 +52,11 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     private final long budgetBytes;
     private final NodeBudget nodeBudget;
     private final ThreadPoolExecutor background;
+    private final ThreadPoolExecutor pages;
     private final IndexSettings index;
     private final TailPacing pacing;
     private final IndexBuilder builder;
-    private final FutureTask<Void> warmUp;
+    private final AwaitedTask<Boolean> warmUp;
     private volatile boolean recovered;
     private volatile boolean running;
     private volatile boolean closing;
@@ -81,7 +81,17 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                 1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary("grape-background"));
         // The thread ends with its work.
         background.allowCoreThreadTimeOut(true);
-        this.warmUp = new FutureTask<>(this::warmUpStores, null);
+        // Its work is the apply thread's, done earlier, and it inherits that thread's priority. Once it is closed,
+        // writers help themselves.
+        this.pages = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name("grape-pages").factory(),
+                new ThreadPoolExecutor.DiscardPolicy());
+        this.warmUp = new AwaitedTask<>(this::warmUpStores);
     }
 
     /** Makes the place, before any store is opened. */
@@ -130,6 +140,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     @Override
     public void close() {
         closing = true;
+        pages.shutdown();
         background.shutdown();
         try {
             if (!background.awaitTermination(MOST_CLOSE_SECONDS, TimeUnit.SECONDS)) {
@@ -143,11 +154,13 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
         }
     }
 
-    private void warmUpStores() {
-        // A store that is open loads everything with its own id map.
-        if (!recovered) {
-            new VectorsWarmup(directory).run();
+    /** Returns whether it was needed: a store that is open loads everything with its own id map. */
+    private boolean warmUpStores() {
+        if (recovered) {
+            return false;
         }
+        new VectorsWarmup(directory).run();
+        return true;
     }
 
     /** A node that has data is asked for it at once: what is not needed for the first answers begins after them. */
@@ -156,13 +169,9 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     private void awaitWarmUp() {
-        warmUp.run(); // nothing, if it runs or has run
         try {
-            warmUp.get();
-        } catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-            throw new GrapeException(ErrorCode.NODE_STOPPING, "interrupted while the node was starting", ex);
-        } catch (ExecutionException ex) {
+            warmUp.join();
+        } catch (CompletionException ex) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
@@ -185,7 +194,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
             Path path = home.resolve(Integer.toString(collectionId));
             VectorShape shape = new VectorShape(dimension, Shapes.metric(metric));
             return keepLinked(VectorCollection.open(
-                    PointStoreConfig.of(path, shape, budgetBytes), index.forDimension(dimension)));
+                    PointStoreConfig.of(path, shape, budgetBytes).helpedBy(pages), index.forDimension(dimension)));
         };
     }
 
@@ -215,7 +224,8 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                 sizes.extentBytes(),
                 budgetBytes,
                 usual.initialIdEntries(),
-                usual.diskSpace());
+                usual.diskSpace(),
+                pages);
         if (!recovered && !running) {
             background.execute(CollectionStores::giveWay);
         }

@@ -4,10 +4,9 @@ import io.grape.vectors.id.IdMap;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import java.util.concurrent.ExecutionException;
+import io.grape.vectors.priority.AwaitedTask;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * are the writer's; {@link #ifReady} is for any.
  */
 final class IdMapLoading {
-    private final FutureTask<IdMap> loading;
-    private final AtomicBoolean begun = new AtomicBoolean();
+    private final AwaitedTask<IdMap> loading;
     private volatile @Nullable IdMap ready;
 
     /**
@@ -28,7 +26,7 @@ final class IdMapLoading {
      * @param executor makes it when it gets to it; null to have it made before this returns
      */
     IdMapLoading(Supplier<IdMap> opener, @Nullable Executor executor) {
-        loading = new FutureTask<>(() -> {
+        loading = new AwaitedTask<>(() -> {
             IdMap map = opener.get();
             ready = map;
             return map;
@@ -36,7 +34,7 @@ final class IdMapLoading {
         if (executor == null) {
             map();
         } else {
-            executor.execute(this::begin);
+            executor.execute(loading);
         }
     }
 
@@ -68,7 +66,7 @@ final class IdMapLoading {
 
     /** Has the map closed if there is one. */
     void close(Consumer<IdMap> closing) {
-        if (begun.compareAndSet(false, true)) {
+        if (loading.withdraw()) {
             // Never made: the executor had not come to it, and nobody has written. What vouches for the file stays.
             return;
         }
@@ -83,32 +81,14 @@ final class IdMapLoading {
         }
     }
 
-    private void begin() {
-        if (begun.compareAndSet(false, true)) {
-            loading.run();
-        }
-    }
-
     private IdMap make() {
-        begin();
-        boolean interrupted = false;
         try {
-            while (true) {
-                try {
-                    return loading.get();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-        } catch (ExecutionException e) {
+            return loading.join();
+        } catch (CompletionException e) {
             if (e.getCause() instanceof VectorsException known) {
                 throw known;
             }
             throw new VectorsException(Reason.IO_FAILED, "the id map cannot be opened: " + e.getCause(), e);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }

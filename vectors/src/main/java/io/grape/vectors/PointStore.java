@@ -119,7 +119,7 @@ public final class PointStore implements AutoCloseable {
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
-            rows = new RowTable(config.directory(), config.layout(), config.payloadExtentBytes(), budget);
+            rows = config.newRows(budget);
             Opening how = opening.get();
             rows.open(how.at());
             return new PointStore(config, lock, budget, rows, how);

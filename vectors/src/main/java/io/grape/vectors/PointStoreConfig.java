@@ -4,11 +4,14 @@ import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.DiskSpace;
+import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.SegmentLayout;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 
 /**
  * How a store is made.
@@ -20,6 +23,7 @@ import java.nio.file.Path;
  * @param budgetBytes most bytes all files may take together, which also bounds mapped memory
  * @param initialIdEntries points the first id map is made for
  * @param diskSpace tells the free space of a file system
+ * @param helper prepares pages of files ahead of the writer, who does it itself if that is late or never comes; must not refuse work
  */
 public record PointStoreConfig(
         Path directory,
@@ -28,7 +32,8 @@ public record PointStoreConfig(
         long payloadExtentBytes,
         long budgetBytes,
         long initialIdEntries,
-        DiskSpace diskSpace) {
+        DiskSpace diskSpace,
+        Executor helper) {
     private static final long SEGMENT_TARGET_BYTES = 64L << 20;
     private static final int MIN_SEGMENT_ROWS = 1 << 12;
     private static final int MAX_SEGMENT_ROWS = 1 << 20;
@@ -54,6 +59,18 @@ public record PointStoreConfig(
         require(initialIdEntries >= 64 && initialIdEntries <= 1L << 32, "initialIdEntries", initialIdEntries);
     }
 
+    /** Without a helper. */
+    public PointStoreConfig(
+            Path directory,
+            VectorShape shape,
+            int segmentRows,
+            long payloadExtentBytes,
+            long budgetBytes,
+            long initialIdEntries,
+            DiskSpace diskSpace) {
+        this(directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, _ -> {});
+    }
+
     /**
      * The usual sizes: segments of about 64 MiB, payload files of 16 MiB, a map for 32,768 points to begin with. A budget below 1 GiB,
      * one of many groups' share of a collection's, is divided into as many smaller files, so that the first ones do not use it up.
@@ -71,6 +88,16 @@ public record PointStoreConfig(
                 budgetBytes,
                 Math.clamp(budgetBytes / BUDGET_OF_AN_ID, MIN_ID_ENTRIES, DEFAULT_ID_ENTRIES),
                 path -> Files.getFileStore(path).getUsableSpace());
+    }
+
+    /** Returns the same with a helper. */
+    public PointStoreConfig helpedBy(Executor other) {
+        return new PointStoreConfig(
+                directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, other);
+    }
+
+    RowTable newRows(DiskBudget budget) {
+        return new RowTable(directory, layout(), payloadExtentBytes, budget, helper);
     }
 
     StoreManifest.Sizes sizes(int segments) {

@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class StoreRenewal {
     /** What a row that is copied counts for, beside one that is passed over. */
-    private static final int COPY_COST = 16;
+    public static final int COPY_COST = 16;
 
     private final PointStore from;
     private final PointStore into;
@@ -54,6 +54,11 @@ public final class StoreRenewal {
         long live = store.size();
         long dead = store.rowCount() - live;
         return dead >= leastRows && dead >= 2 * live;
+    }
+
+    /** Returns whether {@link #copy} would begin without waiting for the id map of the second store, or making it. */
+    public boolean isPrepared() {
+        return into.idMapIfReady() != null;
     }
 
     /**

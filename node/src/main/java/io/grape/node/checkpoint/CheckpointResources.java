@@ -3,6 +3,7 @@ package io.grape.node.checkpoint;
 import io.grape.vectors.priority.ThreadPriority;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,9 @@ public final class CheckpointResources implements AutoCloseable {
     public CheckpointResources(SendLimits sending, String name) {
         this.sending = sending;
         this.blocks = new BlockBuffers(sending.streams());
-        this.writers = threads(AT_A_TIME, name + "-checkpoints");
+        // These stay: whoever gives work to a pool waits until a new thread runs, and here that is the thread that
+        // applies.
+        this.writers = Executors.newFixedThreadPool(AT_A_TIME, ThreadPriority.ordinary(name + "-checkpoints"));
         this.verifiers = threads(AT_A_TIME, name + "-verifier");
     }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives back the room of replaced and deleted points. Where two of three rows of a collection are dead, what lives is copied into a store
- * beside it ({@link StoreRenewal}), a few rows between two batches of entries, and searched through a graph of its own by the time that it takes
+ * beside it ({@link StoreRenewal}), a few rows between two batches of entries ({@link CopyPace}), and searched through a graph of its own by the time that it takes
  * the place of the first. The files of the first go with the next checkpoint.
  *
  * <p>Each replica does so when it gets to it: stores of the same points hash alike, and answer alike but for what a graph leaves out. A process that
@@ -31,7 +31,9 @@ final class StoreRenewals {
     /** Dead rows that are worth the work. */
     private static final long LEAST_ROWS = 16_384;
 
-    private static final int LOOKS_A_TURN = 2_048;
+    /** For the id map of the second store; then the apply thread makes it. */
+    private static final long PREPARING_NS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long MOST_UNLINKED_ROWS = 1_024;
     private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long AGAIN_NS = TimeUnit.MINUTES.toNanos(10);
@@ -46,7 +48,8 @@ final class StoreRenewals {
     private long nextNs;
     private volatile @Nullable String making;
 
-    private record Renewal(int collectionId, MappedStore from, MappedStore into, StoreRenewal copy, long beganNs) {}
+    private record Renewal(
+            int collectionId, MappedStore from, MappedStore into, StoreRenewal copy, CopyPace pace, long beganNs) {}
 
     StoreRenewals(StateMachine machine, StoreOpener opener, CheckpointDirectory directory, NanoClock clock) {
         this.machine = machine;
@@ -121,7 +124,7 @@ final class StoreRenewals {
         }
         StoreRenewal copy = new StoreRenewal(points, into.points());
         from.copiedBy(copy);
-        going = new Renewal(collectionId, from, into, copy, nowNs);
+        going = new Renewal(collectionId, from, into, copy, new CopyPace(nowNs, points.rowCount()), nowNs);
         LOG.info(
                 "room of dead rows is being given back collection={} rows={} live={}",
                 collectionId,
@@ -135,7 +138,14 @@ final class StoreRenewals {
             giveUp();
             return 1;
         }
-        if (!current.copy().copy(LOOKS_A_TURN)) {
+        if (!current.copy().isPrepared() && nowNs - current.beganNs() < PREPARING_NS) {
+            return 0;
+        }
+        int looks = current.pace().take(nowNs, current.from().points().rowCount());
+        if (looks == 0) {
+            return 0;
+        }
+        if (!current.copy().copy(looks)) {
             return 1;
         }
         // Where points are written faster than they are linked, the first store has a tail as well.

@@ -104,7 +104,12 @@ public final class ConsistentHashRing {
         return false;
     }
 
-    private static int virtualNodes(int nodeId, double weight) {
+    /**
+     * Returns the places of a node.
+     *
+     * @throws GrapeException INVALID_CONFIGURATION if its weight is out of range
+     */
+    public static int virtualNodes(int nodeId, double weight) {
         if (!(weight > 0 && weight <= MAX_WEIGHT)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that may hold units, numbered from 0 by ascending id, with their zones and the ring over them.
@@ -22,17 +23,20 @@ public final class Topology {
     private final int[] nodeIds;
     private final int[] zoneOf;
     private final int[] zoneSizes;
-    private final ConsistentHashRing ring;
+    private final Map<Integer, Double> weights;
 
-    private Topology(List<NodeSpec> nodes, int[] zoneOf, int[] zoneSizes, ConsistentHashRing ring) {
+    /** Made when it is first asked for: that takes milliseconds, and the choice of leaders, on a pipeline's thread, does without. */
+    private volatile @Nullable ConsistentHashRing ring;
+
+    private Topology(List<NodeSpec> nodes, int[] zoneOf, int[] zoneSizes, Map<Integer, Double> weights) {
         this.nodes = nodes;
         this.nodeIds = nodes.stream().mapToInt(NodeSpec::nodeId).toArray();
         this.zoneOf = zoneOf;
         this.zoneSizes = zoneSizes;
-        this.ring = ring;
+        this.weights = weights;
     }
 
-    /** Numbers the nodes and builds their ring. At least one node; no node id twice. */
+    /** Numbers the nodes. At least one node; no node id twice. */
     public static Topology of(List<NodeSpec> specs) {
         List<NodeSpec> nodes = new ArrayList<>(specs);
         nodes.sort(Comparator.comparingInt(NodeSpec::nodeId));
@@ -53,8 +57,8 @@ public final class Topology {
         if (nodes.isEmpty()) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "there is no node to place anything on");
         }
-        return new Topology(
-                List.copyOf(nodes), zoneOf, Arrays.copyOf(sizes, zones.size()), ConsistentHashRing.of(weights));
+        weights.forEach(ConsistentHashRing::virtualNodes); // refuses what no ring takes
+        return new Topology(List.copyOf(nodes), zoneOf, Arrays.copyOf(sizes, zones.size()), weights);
     }
 
     /** Returns the number of nodes. */
@@ -69,7 +73,12 @@ public final class Topology {
 
     /** Returns the ring over the nodes. */
     public ConsistentHashRing ring() {
-        return ring;
+        ConsistentHashRing made = ring;
+        if (made == null) {
+            made = ConsistentHashRing.of(weights);
+            ring = made;
+        }
+        return made;
     }
 
     /** Returns the id of a node by its number. */

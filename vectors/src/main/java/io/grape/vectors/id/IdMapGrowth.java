@@ -1,9 +1,9 @@
 package io.grape.vectors.id;
 
+import io.grape.vectors.priority.AwaitedTask;
 import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.DiskBudget;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -32,7 +32,7 @@ final class IdMapGrowth {
 
     private final LiveRows rows;
     private final long rowsAtFirst;
-    private final CompletableFuture<Filled> result = new CompletableFuture<>();
+    private final AwaitedTask<Filled> result;
     private volatile boolean stopped;
 
     /**
@@ -43,7 +43,8 @@ final class IdMapGrowth {
      */
     record Filled(IdMapFile file, long copied) {}
 
-    private IdMapGrowth(LiveRows rows) {
+    private IdMapGrowth(Path path, long entries, DiskBudget budget, LiveRows rows) {
+        this.result = new AwaitedTask<>(() -> make(path, entries, budget));
         this.rows = rows;
         this.rowsAtFirst = rows.rowCount();
     }
@@ -55,24 +56,18 @@ final class IdMapGrowth {
      */
     static IdMapGrowth begin(Path path, long entries, DiskBudget budget, LiveRows rows) {
         IdMapFile.reserve(path, entries, budget);
-        IdMapGrowth growth = new IdMapGrowth(rows);
-        ThreadPriority.ordinary("grape-id-map-maker")
-                .newThread(() -> growth.run(path, entries, budget))
-                .start();
+        IdMapGrowth growth = new IdMapGrowth(path, entries, budget, rows);
+        ThreadPriority.ordinary("grape-id-map-maker").newThread(growth.result).start();
         return growth;
     }
 
-    private void run(Path path, long entries, DiskBudget budget) {
+    private Filled make(Path path, long entries, DiskBudget budget) {
+        IdMapFile file = IdMapFile.createReserved(path, entries, budget);
         try {
-            IdMapFile file = IdMapFile.createReserved(path, entries, budget);
-            try {
-                result.complete(new Filled(file, copy(file)));
-            } catch (RuntimeException | Error e) {
-                file.delete(budget);
-                throw e;
-            }
+            return new Filled(file, copy(file));
         } catch (RuntimeException | Error e) {
-            result.completeExceptionally(e);
+            file.delete(budget);
+            throw e;
         }
     }
 

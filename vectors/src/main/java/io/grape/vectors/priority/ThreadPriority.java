@@ -26,7 +26,11 @@ public final class ThreadPriority {
     /** {@code PRIO_PROCESS} of {@code setpriority(2)}, which on Linux is a thread. */
     private static final int ONE_THREAD = 0;
 
-    private static final int CALLER = 0;
+    /** In place of the system's number of a thread: the one that calls. */
+    static final int CALLER = 0;
+
+    /** The number of no thread. */
+    static final int NOBODY = -1;
 
     /** The first compiler, whose code is quickly made and several times as fast as none. Its name is cut to what the system knows of it. */
     private static final String FIRST_COMPILER = "C1 CompilerThre";
@@ -129,12 +133,44 @@ public final class ThreadPriority {
         }
     }
 
+    /** Returns the system's number of the calling thread, or {@link #NOBODY} where threads have no values of their own. */
+    static int idOfCaller() {
+        try {
+            return isOfThreads()
+                    ? Integer.parseInt(Files.readSymbolicLink(Path.of("/proc/thread-self"))
+                            .getFileName()
+                            .toString())
+                    : NOBODY;
+        } catch (IOException e) {
+            LOGGER.info(
+                    "thread={} keeps its priority: {}", Thread.currentThread().getName(), e.toString());
+            return NOBODY;
+        }
+    }
+
+    /** Returns the steps from the value of the process to that of a thread; 0 if the system cannot be asked. */
+    static int stepsOf(int id) {
+        try {
+            return valueOf(id) - valueOfProcess();
+        } catch (Throwable e) {
+            // Native access may be forbidden to this module.
+            LOGGER.info("the priority of a thread is not known: {}", e.toString());
+            return 0;
+        }
+    }
+
+    private static int valueOfProcess() throws Throwable {
+        return valueOf((int) ProcessHandle.current().pid());
+    }
+
+    private static int valueOf(int id) throws Throwable {
+        return (int) function("getpriority", 2).invokeExact(ONE_THREAD, id);
+    }
+
     /** Gives a thread the value of the process and so many steps; returns whether it has that now. */
     static boolean set(int id, int steps) {
         try {
-            int ofProcess = (int) function("getpriority", 2)
-                    .invokeExact(ONE_THREAD, (int) ProcessHandle.current().pid());
-            return (int) function("setpriority", 3).invokeExact(ONE_THREAD, id, ofProcess + steps) == 0;
+            return (int) function("setpriority", 3).invokeExact(ONE_THREAD, id, valueOfProcess() + steps) == 0;
         } catch (Throwable e) {
             // Native access may be forbidden to this module.
             LOGGER.info("a thread keeps its priority: {}", e.toString());

@@ -129,7 +129,12 @@ public final class MappedFile implements AutoCloseable {
      * @throws VectorsException DISK_FULL
      */
     public void zeroFill(long from, long to) {
-        zeroFill(from, to, HUGE_PAGE_BYTES);
+        zeroFill(zeros, from, to, HUGE_PAGE_BYTES);
+    }
+
+    /** As {@link #zeroFill}, for another thread than the writer's, which leaves the range alone meanwhile. */
+    void zeroFillBeside(long from, long to) {
+        zeroFill(ZEROS.duplicate(), from, to, HUGE_PAGE_BYTES);
     }
 
     /**
@@ -137,16 +142,16 @@ public final class MappedFile implements AutoCloseable {
      * written to the disk again as a whole whenever a byte of it has changed.
      */
     public void zeroFillInPages(long from, long to) {
-        zeroFill(from, to, PAGE_BYTES);
+        zeroFill(zeros, from, to, PAGE_BYTES);
     }
 
     /** One call for each piece, which begins at a multiple of its length, a power of two. */
-    private void zeroFill(long from, long to, int pieceBytes) {
+    private void zeroFill(ByteBuffer source, long from, long to, int pieceBytes) {
         try {
             for (long at = from; at < to; ) {
                 long end = Math.min(to, (at & -pieceBytes) + pieceBytes);
-                zeros.clear().limit((int) (end - at));
-                at += channel.write(zeros, at);
+                source.clear().limit((int) (end - at));
+                at += channel.write(source, at);
             }
         } catch (IOException e) {
             throw notWritten(from, to, e);

@@ -8,6 +8,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.Executor;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -30,13 +31,16 @@ public final class RowTable implements AutoCloseable {
     private final long extentBytes;
     private final DiskBudget budget;
     private final VectorsAhead ahead;
+    private final Executor helper;
 
     private volatile Segment[] segments = {};
     private volatile PayloadExtent[] extents = {};
     private volatile long published;
     private long oldest;
 
-    public RowTable(Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget) {
+    /** @param helper prepares pages ahead of the writer; may be late, or never come */
+    public RowTable(Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor helper) {
+        this.helper = helper;
         this.directory = directory;
         this.layout = layout;
         this.extentBytes = extentBytes;
@@ -59,7 +63,7 @@ public final class RowTable implements AutoCloseable {
         for (int i = 0; i < sizes.segments(); i++) {
             int rows = (int) Math.min(left, layout.rowCapacity());
             left -= rows;
-            Segment segment = Segment.open(segmentPath(i), layout, i, rows, manifest.sequence());
+            Segment segment = Segment.open(segmentPath(i), layout, i, rows, manifest.sequence(), helper);
             addSegment(segment);
             budget.adopt(segment.bytes());
         }
@@ -217,7 +221,7 @@ public final class RowTable implements AutoCloseable {
         Path path = segmentPath(index);
         budget.reserve(path, layout.fileBytes());
         try {
-            Segment segment = Segment.create(path, layout, index);
+            Segment segment = Segment.create(path, layout, index, helper);
             addSegment(segment);
             return segment;
         } catch (RuntimeException e) {

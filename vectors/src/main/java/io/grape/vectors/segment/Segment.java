@@ -8,6 +8,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import org.agrona.DirectBuffer;
 
 /**
@@ -47,6 +48,7 @@ public final class Segment implements AutoCloseable {
     private final long createdAtOffset;
     private final long deletedAtOffset;
     private final long vectorOffset;
+    private final NextPage nextPage;
 
     private int preparedRows;
     /** Offset up to which the file has blocks for vectors. */
@@ -55,7 +57,8 @@ public final class Segment implements AutoCloseable {
     @SuppressWarnings("unused") // through ROWS
     private int rows;
 
-    private Segment(MappedFile file, SegmentLayout layout, int index) {
+    private Segment(MappedFile file, SegmentLayout layout, int index, Executor helper) {
+        this.nextPage = new NextPage(file, helper);
         this.file = file;
         this.memory = file.memory();
         this.address = file.address();
@@ -68,13 +71,17 @@ public final class Segment implements AutoCloseable {
         this.preparedVectors = vectorOffset;
     }
 
-    /** Makes an empty segment; its bytes must have been reserved. */
-    public static Segment create(Path path, SegmentLayout layout, int index) {
+    /**
+     * Makes an empty segment; its bytes must have been reserved.
+     *
+     * @param helper prepares pages ahead of the writer; may be late, or never come
+     */
+    public static Segment create(Path path, SegmentLayout layout, int index, Executor helper) {
         MappedFile file = MappedFile.create(path, layout.fileBytes());
         try {
             file.zeroFill(0, FileHeader.BYTES);
             FileHeader.write(file.memory(), FileHeader.SEGMENT_MAGIC, layout, index);
-            return new Segment(file, layout, index);
+            return new Segment(file, layout, index, helper);
         } catch (RuntimeException e) {
             file.close();
             throw e;
@@ -86,11 +93,11 @@ public final class Segment implements AutoCloseable {
      * {@code checkpointSequence} undone.
      */
     public static Segment open(
-            Path path, SegmentLayout layout, int index, int checkpointRows, long checkpointSequence) {
+            Path path, SegmentLayout layout, int index, int checkpointRows, long checkpointSequence, Executor helper) {
         MappedFile file = MappedFile.open(path, layout.fileBytes());
         try {
             FileHeader.check(path, file.memory(), FileHeader.SEGMENT_MAGIC, layout, index);
-            Segment segment = new Segment(file, layout, index);
+            Segment segment = new Segment(file, layout, index, helper);
             file.requireReadable(
                     layout.deletedAtOffset(), layout.deletedAtOffset() + (long) Long.BYTES * checkpointRows);
             for (int row = 0; row < checkpointRows; row++) {
@@ -176,10 +183,18 @@ public final class Segment implements AutoCloseable {
         // A kernel reads a few rows beyond the last, and what is read before it is written gets small pages.
         long to = vectorOffset(Math.min(layout.rowCapacity(), endRow + SegmentLayout.ROW_MULTIPLE));
         if (to > preparedVectors) {
+            preparePages(to);
+        }
+    }
+
+    private void preparePages(long to) {
+        preparedVectors = Math.max(preparedVectors, nextPage.take());
+        if (to > preparedVectors) {
             boolean isFirstPage = (to - 1) / MappedFile.HUGE_PAGE_BYTES == vectorOffset / MappedFile.HUGE_PAGE_BYTES;
             long limit = isFirstPage ? Math.min(to + FIRST_AHEAD_BYTES, layout.fileBytes()) : layout.fileBytes();
             preparedVectors = file.zeroFillAhead(preparedVectors, to, limit);
         }
+        nextPage.want(preparedVectors);
     }
 
     private void prepareAhead(int row) {
@@ -361,6 +376,7 @@ public final class Segment implements AutoCloseable {
 
     @Override
     public void close() {
+        nextPage.take();
         file.close();
     }
 }

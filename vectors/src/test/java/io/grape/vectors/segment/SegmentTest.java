@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +15,8 @@ class SegmentTest {
     private static final long HUGE = MappedFile.HUGE_PAGE_BYTES;
     private static final int STRIDE = 448;
     private static final SegmentLayout LAYOUT = new SegmentLayout(1, 100, STRIDE, 1 << 14);
+
+    private final List<Runnable> asked = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -51,7 +55,7 @@ class SegmentTest {
     @Test
     void zerosBeginBehindTheRowsOfACheckpoint() {
         fullOfOnes().close();
-        try (Segment segment = Segment.open(directory.resolve("segment"), LAYOUT, 0, 7, 7)) {
+        try (Segment segment = Segment.open(directory.resolve("segment"), LAYOUT, 0, 7, 7, asked::add)) {
             segment.prepareRow(7);
 
             assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(7) - 1))
@@ -60,8 +64,42 @@ class SegmentTest {
         }
     }
 
+    @Test
+    void theWriterFillsNoPageThatItsHelperHasFilled() {
+        try (Segment segment = fullOfOnes()) {
+            segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
+            asked.removeFirst().run();
+            assertZerosEndAt(segment, 3 * HUGE);
+            segment.memory().set(JAVA_BYTE, 3 * HUGE - 1, (byte) 7);
+
+            segment.writeVectors(3_000, ByteBuffer.allocate(5_000 * STRIDE));
+
+            assertThat(segment.vectorOffset(8_000)).isBetween(2 * HUGE, 3 * HUGE);
+            assertThat(segment.memory().get(JAVA_BYTE, 3 * HUGE - 1)).isEqualTo((byte) 7);
+            assertThat(asked).as("the page after that").hasSize(1);
+        }
+    }
+
+    @Test
+    void aHelperThatComesLateLeavesRowsAlone() {
+        try (Segment segment = fullOfOnes()) {
+            for (int row = 0; row < LAYOUT.rowCapacity(); row++) {
+                segment.prepareRow(row);
+                segment.memory().set(JAVA_BYTE, segment.vectorOffset(row), (byte) 7);
+            }
+            assertThat(asked).isNotEmpty();
+
+            asked.forEach(Runnable::run);
+
+            for (int row = 0; row < LAYOUT.rowCapacity(); row++) {
+                assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(row)))
+                        .isEqualTo((byte) 7);
+            }
+        }
+    }
+
     private Segment fullOfOnes() {
-        Segment segment = Segment.create(directory.resolve("segment"), LAYOUT, 0);
+        Segment segment = Segment.create(directory.resolve("segment"), LAYOUT, 0, asked::add);
         segment.memory().asSlice(LAYOUT.vectorOffset()).fill((byte) 1);
         return segment;
     }

@@ -1,0 +1,62 @@
+package io.grape.vectors.segment;
+
+import io.grape.vectors.model.VectorsException;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the huge page that a file's writer needs next filled with zeros by another thread. The system takes milliseconds to find and clear 2 MiB, and
+ * every entry behind the one that needs them would wait as long.
+ *
+ * <p>Nothing depends on the helper: what it has not begun when the writer {@link #take takes} the page is left to the writer, and no zero is
+ * written after that. The lock is taken twice for a page. Threads: the file's writer, and the helper in {@link #run}.
+ */
+final class NextPage implements Runnable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NextPage.class);
+
+    private final MappedFile file;
+    private final Executor helper;
+    private boolean isWanted;
+    private long from;
+    private long filledTo;
+
+    /** @param helper may be late, or never come */
+    NextPage(MappedFile file, Executor helper) {
+        this.file = file;
+        this.helper = helper;
+    }
+
+    /** Asks for the page that begins at an offset, if one does. The writer leaves it alone until it has taken it. */
+    void want(long offset) {
+        if (offset % MappedFile.HUGE_PAGE_BYTES != 0 || offset >= file.bytes()) {
+            return;
+        }
+        synchronized (this) {
+            from = offset;
+            isWanted = true;
+        }
+        helper.execute(this);
+    }
+
+    /** Waits for a helper that is at work, and turns away one that is not; returns where the last page that a helper filled ends, or 0. */
+    synchronized long take() {
+        isWanted = false;
+        return filledTo;
+    }
+
+    @Override
+    public synchronized void run() {
+        if (!isWanted) {
+            return;
+        }
+        isWanted = false;
+        long to = Math.min(file.bytes(), from + MappedFile.HUGE_PAGE_BYTES);
+        try {
+            file.zeroFillBeside(from, to);
+            filledTo = to;
+        } catch (VectorsException e) {
+            LOGGER.debug("left to the writer, who is told if it fails again: {}", e.getMessage());
+        }
+    }
+}
