@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A process that adds, removes, links and checkpoints is killed with SIGKILL, in the middle of a checkpoint or of linking; the
@@ -36,19 +36,19 @@ class GraphCrashScenario {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "killed in the middle of a {0}")
-    @ValueSource(strings = {"checkpoint", "turn of linking"})
-    void whatADeadProcessLeftIsRightAndGoesOn(String when) throws Exception {
+    @ParameterizedTest(name = "{1}, killed in the middle of a {0}")
+    @CsvSource({"checkpoint, EUCLIDEAN", "turn of linking, EUCLIDEAN", "turn of linking, DOT"})
+    void whatADeadProcessLeftIsRightAndGoesOn(String when, Metric metric) throws Exception {
         long reached = 0;
         for (int death = 1; death <= DEATHS; death++) {
-            reached = killWhen(when.equals("checkpoint") ? BEGUN : DONE, 2 + death, reached);
-            long opened = check(death);
+            reached = killWhen(when.equals("checkpoint") ? BEGUN : DONE, 2 + death, reached, metric);
+            long opened = check(death, metric);
             assertThat(opened).isGreaterThanOrEqualTo(reached);
         }
     }
 
     /** Returns the last checkpoint that was said to be durable. */
-    private long killWhen(String line, int times, long before) throws IOException, InterruptedException {
+    private long killWhen(String line, int times, long before, Metric metric) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -57,7 +57,7 @@ class GraphCrashScenario {
             }
         }
         command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), Child.class.getName()));
-        command.add(store().toString());
+        command.addAll(List.of(store().toString(), metric.name()));
         Process process = new ProcessBuilder(command)
                 .redirectError(directory.resolve("child.log").toFile())
                 .start();
@@ -84,8 +84,8 @@ class GraphCrashScenario {
     }
 
     /** Returns the position of the state that was found. */
-    private long check(int death) {
-        try (VectorCollection collection = open(store());
+    private long check(int death, Metric metric) {
+        try (VectorCollection collection = open(store(), metric);
                 Searcher near = collection.newSearcher();
                 Searcher exact = collection.newSearcher()) {
             long position = collection.points().checkpointPosition();
@@ -94,24 +94,24 @@ class GraphCrashScenario {
             assertThat(collection.stats().indexedRows())
                     .as("kept rows of the graph")
                     .isPositive();
-            compare(near, exact, model, death);
+            compare(near, exact, model, death, metric);
             int turns = 0;
             while (collection.buildWork(200) > 0) {
                 assertThat(++turns).isLessThan(100_000);
             }
             assertThat(collection.tailRows()).isZero();
-            compare(near, exact, model, death + 100);
+            compare(near, exact, model, death + 100, metric);
             return position;
         }
     }
 
-    private static void compare(Searcher near, Searcher exact, Map<Long, Long> model, int seed) {
+    private static void compare(Searcher near, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
         // 48 checks of a good build had 0.99 at least; one that ignores what a death leaves has 0.86 to 0.88.
-        assertThat(recall(near, exact, model, seed)).isGreaterThan(0.95);
+        assertThat(recall(near, exact, model, seed, metric)).isGreaterThan(0.95);
     }
 
     /** Returns the share of the nearest that are found; every answer must be right. */
-    static double recall(Searcher near, Searcher exact, Map<Long, Long> model, int seed) {
+    static double recall(Searcher near, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
         Random random = new Random(seed);
         int hits = 0;
         int queries = 200;
@@ -128,7 +128,7 @@ class GraphCrashScenario {
                 long id = near.idLeast(i);
                 assertThat(seen.add(id)).isTrue();
                 assertThat(near.version(i)).isEqualTo(model.get(id));
-                double own = TestVectors.score(Metric.EUCLIDEAN, vector, Operations.vector(id, near.version(i)));
+                double own = TestVectors.score(metric, vector, Operations.vector(id, near.version(i)));
                 assertThat(Math.abs(near.score(i) - own)).isLessThan(1e-4);
                 hits += nearest.contains(id) ? 1 : 0;
             }
@@ -136,9 +136,9 @@ class GraphCrashScenario {
         return hits / (double) (queries * K);
     }
 
-    static VectorCollection open(Path directory) {
+    static VectorCollection open(Path directory, Metric metric) {
         return VectorCollection.open(
-                config(directory, DIMENSION, Metric.EUCLIDEAN), VectorCollectionTest.index(DIMENSION, 100, 10_000));
+                config(directory, DIMENSION, metric), VectorCollectionTest.index(DIMENSION, 100, 10_000));
     }
 
     /** Operation n does the same in every process. */
@@ -188,7 +188,7 @@ class GraphCrashScenario {
 
         public static void main(String[] arguments) {
             IndexBuilder builder = new IndexBuilder();
-            VectorCollection collection = open(Path.of(arguments[0]));
+            VectorCollection collection = open(Path.of(arguments[0]), Metric.valueOf(arguments[1]));
             builder.add(collection);
             long n = linkedFromTheBeginning(collection, builder);
             Thread thread = new Thread(() -> {

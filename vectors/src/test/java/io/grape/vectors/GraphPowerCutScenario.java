@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.GraphCrashScenario.Operations;
 import io.grape.vectors.collection.VectorCollection;
+import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class GraphPowerCutScenario {
         Random random = new Random(5);
         List<Left> cuts = new ArrayList<>();
         long n = 0;
-        try (VectorCollection collection = GraphCrashScenario.open(store)) {
+        try (VectorCollection collection = GraphCrashScenario.open(store, Metric.EUCLIDEAN)) {
             // Made with the store, and durable before it is used.
             force(store, "manifest");
             for (int round = 0; round < ROUNDS; round++) {
@@ -147,7 +148,7 @@ class GraphPowerCutScenario {
 
     /** Returns whether there was a graph at once. */
     private static boolean check(Left left, DoubleSummaryStatistics recalls) {
-        try (VectorCollection collection = GraphCrashScenario.open(left.image());
+        try (VectorCollection collection = GraphCrashScenario.open(left.image(), Metric.EUCLIDEAN);
                 Searcher near = collection.newSearcher();
                 Searcher exact = collection.newSearcher()) {
             assertThat(collection.points().checkpointPosition()).as("%s", left).isEqualTo(left.position());
@@ -155,7 +156,7 @@ class GraphPowerCutScenario {
             assertThat(collection.points().size()).isEqualTo(model.size());
             boolean kept = collection.stats().indexedRows() > 0;
             if (!model.isEmpty()) {
-                recalls.accept(GraphCrashScenario.recall(near, exact, model, 1));
+                recalls.accept(GraphCrashScenario.recall(near, exact, model, 1, Metric.EUCLIDEAN));
             }
             // The replay of the log, linked as it comes.
             for (long n = left.position() + 1; n <= left.until(); n++) {
@@ -167,7 +168,7 @@ class GraphPowerCutScenario {
                 assertThat(++turns).isLessThan(100_000);
             }
             assertThat(collection.tailRows()).isZero();
-            recalls.accept(GraphCrashScenario.recall(near, exact, Operations.model(left.until()), 2));
+            recalls.accept(GraphCrashScenario.recall(near, exact, Operations.model(left.until()), 2, Metric.EUCLIDEAN));
             return kept;
         }
     }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,39 @@ class InnerProductGraphTest {
 
             assertThat(recall(store, how, () -> row(DIMENSION))).isBetween(0.8, 0.99);
         }
+    }
+
+    @Test
+    void threeTurnoversOfAllPointsCostLessThanAPointOfRecall() {
+        try (PointStore store = PointStore.open(config(directory.resolve("old"), DIMENSION, Metric.DOT));
+                GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
+                PointStore fresh = PointStore.open(config(directory.resolve("new"), DIMENSION, Metric.DOT));
+                GraphIndexer freshIndexer = fresh.newIndexer(graphConfig(DIMENSION))) {
+            for (int version = 0; version <= 3; version++) {
+                for (int id = 0; id < POINTS; id++) {
+                    float[] row = row(DIMENSION);
+                    put(store, id, version, row);
+                    if (version == 3) {
+                        put(fresh, id, version, row);
+                    }
+                    if (id % 50 == 0) {
+                        indexer.buildWork(200);
+                    }
+                }
+            }
+            GraphSearchTest.drain(indexer);
+            GraphSearchTest.drain(freshIndexer);
+
+            assertThat(recallOfFixedQueries(store)).isGreaterThan(recallOfFixedQueries(fresh) - 0.01);
+        }
+    }
+
+    private double recallOfFixedQueries(PointStore store) {
+        random.setSeed(1);
+        return DoubleStream.generate(() -> recall(store, new SearchParameters().beam(BEAM), () -> row(DIMENSION)))
+                .limit(5)
+                .average()
+                .orElseThrow();
     }
 
     private double recall(int dimension, IntFunction<float[]> rows, Supplier<float[]> queries) {
