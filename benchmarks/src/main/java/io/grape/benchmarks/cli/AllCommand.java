@@ -3,6 +3,7 @@ package io.grape.benchmarks.cli;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
+import io.grape.benchmarks.report.StolenTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,7 @@ final class AllCommand implements Callable<Integer> {
                 .fact("form", quick ? "short: that they work, not what they show" : "full");
         CommandLine commands = spec.parent().commandLine();
         List<String> common = common();
+        StolenTime atBegin = StolenTime.now();
         int failed = 0;
         for (Map.Entry<String, List<String>> each : runs(quick).entrySet()) {
             if (without.contains(each.getKey())) {
@@ -72,11 +74,13 @@ final class AllCommand implements Callable<Integer> {
             arguments.addAll(common);
             bench.writer().println("# bench " + String.join(" ", arguments));
             bench.writer().flush();
+            bench.begin(StolenTime.now());
             long beginNs = System.nanoTime();
             int code = commands.execute(arguments.toArray(String[]::new));
             failed += code == 0 ? 0 : 1;
             report.row(each.getKey(), (System.nanoTime() - beginNs) / 1e9, code == 0 ? 0 : 1);
         }
+        bench.begin(atBegin);
         bench.finish(report, "all");
         return failed == 0 ? 0 : FAILED;
     }

@@ -5,10 +5,12 @@ import io.grape.benchmarks.journal.RecoveryComparison;
 import io.grape.benchmarks.kernels.KernelComparison;
 import io.grape.benchmarks.micro.MicroBenchmarks;
 import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.report.StolenTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.runner.RunnerException;
 import picocli.CommandLine.Command;
@@ -43,6 +45,8 @@ import picocli.CommandLine.Spec;
         },
         description = "Measures Grape beside its peers, in one run; ends with tables, JSON files and pictures.")
 final class BenchCommand implements Runnable {
+    private StolenTime atBegin = StolenTime.now();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before run
     private CommandSpec spec;
@@ -163,6 +167,10 @@ final class BenchCommand implements Runnable {
     /** Prints a report and writes its files. */
     void finish(Report report, String name) throws IOException {
         Path file = out.resolve(name + ".json");
+        double stolen = StolenTime.now().percentSince(atBegin);
+        report.fact(
+                "processor time that the host kept, of the whole run",
+                Double.isNaN(stolen) ? "not known" : String.format(Locale.ROOT, "%.1f %%", stolen));
         report.print(writer());
         report.writeJson(file);
         writer().println("written to " + file);
@@ -171,6 +179,11 @@ final class BenchCommand implements Runnable {
                 writer().println("written to " + picture);
             }
         }
+    }
+
+    /** Says when the run began that the next reports are of, where one process makes several. */
+    void begin(StolenTime then) {
+        atBegin = then;
     }
 
     PrintWriter writer() {

@@ -14,11 +14,19 @@ import org.HdrHistogram.Histogram;
  * @param isWindow  whether {@code load} is a window
  * @param perSecond committed entries a second
  * @param failed    entries that were not
+ * @param stolenPercent of the processors' time meanwhile, which the host kept
  * @param latencyNs of the committed ones
  */
-record CellLine(int size, int load, boolean isWindow, double perSecond, long failed, Histogram latencyNs) {
+record CellLine(
+        int size,
+        int load,
+        boolean isWindow,
+        double perSecond,
+        long failed,
+        double stolenPercent,
+        Histogram latencyNs) {
     private static final String MARK = "CELL";
-    private static final int FIELDS = 7;
+    private static final int FIELDS = 8;
 
     String print() {
         ByteBuffer bytes = ByteBuffer.allocate(latencyNs.getNeededByteBufferCapacity());
@@ -34,6 +42,7 @@ record CellLine(int size, int load, boolean isWindow, double perSecond, long fai
                 Boolean.toString(isWindow),
                 Double.toString(perSecond),
                 Long.toString(failed),
+                Double.toString(stolenPercent),
                 Base64.getEncoder().encodeToString(packed));
     }
 
@@ -49,8 +58,9 @@ record CellLine(int size, int load, boolean isWindow, double perSecond, long fai
                     Boolean.parseBoolean(fields[3]),
                     Double.parseDouble(fields[4]),
                     Long.parseLong(fields[5]),
+                    Double.parseDouble(fields[6]),
                     Histogram.decodeFromCompressedByteBuffer(
-                            ByteBuffer.wrap(Base64.getDecoder().decode(fields[6])), 0)));
+                            ByteBuffer.wrap(Base64.getDecoder().decode(fields[7])), 0)));
         } catch (DataFormatException damaged) {
             throw new IllegalArgumentException("a cell of the client cannot be read: " + line, damaged);
         }

@@ -1,10 +1,12 @@
 package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.replication.LoadLoop.Cell;
+import io.grape.benchmarks.report.StolenTime;
 import io.grape.transport.driver.IdleMode;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The client process: connects, warms up, runs every cell of a {@link Load}, and prints a line for each.
@@ -25,10 +27,10 @@ final class ClientMain {
             for (int size : load.sizes()) {
                 client.entryBytes(size);
                 for (int rate : load.rates()) {
-                    print(size, rate, false, loop.atRate(client, rate, load.seconds()));
+                    measure(size, rate, false, () -> loop.atRate(client, rate, load.seconds()));
                 }
                 for (int window : load.windows()) {
-                    print(size, window, true, loop.withWindow(client, window, load.seconds()));
+                    measure(size, window, true, () -> loop.withWindow(client, window, load.seconds()));
                 }
             }
         }
@@ -55,9 +57,12 @@ final class ClientMain {
         }
     }
 
-    private static void print(int size, int load, boolean isWindow, Cell cell) {
+    private static void measure(int size, int load, boolean isWindow, Supplier<Cell> run) {
+        StolenTime before = StolenTime.now();
+        Cell cell = run.get();
+        double stolen = StolenTime.now().percentSince(before);
         System.out.println(
-                new CellLine(size, load, isWindow, cell.perSecond(), cell.failed(), cell.latencyNs()).print());
+                new CellLine(size, load, isWindow, cell.perSecond(), cell.failed(), stolen, cell.latencyNs()).print());
         if (cell.failed() > 0) {
             System.out.println(
                     "failed=" + cell.failed() + " size=" + size + " load=" + load + " last: " + cell.failure());

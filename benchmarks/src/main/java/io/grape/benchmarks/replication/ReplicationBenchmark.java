@@ -39,7 +39,8 @@ public final class ReplicationBenchmark {
             Column.lower("p99.9 us", 0),
             Column.lower("p99.99 us", 0),
             Column.lower("max ms", 1),
-            Column.lower("not acknowledged", 0));
+            Column.lower("not acknowledged", 0),
+            new Column("kept by the host %", 1));
 
     private record Key(String contender, int size, int load, boolean isWindow) {
         String row() {
@@ -144,8 +145,7 @@ public final class ReplicationBenchmark {
                 .fact("groups of ours", groups == 0 ? "one for each node" : Integer.toString(groups))
                 .fact(
                         "ours",
-                        "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built of"
-                                + " inner products")
+                        "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
                 .fact("Aeron Cluster", "a message of that many bytes, echoed by the clustered service")
                 .fact(
                         "SOFAJRaft",
@@ -189,7 +189,8 @@ public final class ReplicationBenchmark {
             latency.getValueAtPercentile(99.9) / 1e3,
             latency.getValueAtPercentile(99.99) / 1e3,
             latency.getMaxValue() / 1e6,
-            cell.failed()
+            cell.failed(),
+            cell.stolenPercent()
         };
     }
 

@@ -123,7 +123,7 @@ class LoadLoopTest {
     @Test
     void aCellComesThroughAsTheClientPrintedIt() {
         Cell cell = loop.atRate(new Echo(10), 100_000, 0.01);
-        CellLine line = new CellLine(512, 1000, false, cell.perSecond(), cell.failed(), cell.latencyNs());
+        CellLine line = new CellLine(512, 1000, false, cell.perSecond(), cell.failed(), 1.5, cell.latencyNs());
 
         assertThat(CellLine.parse(line.print())).contains(line);
         assertThat(CellLine.parse("a line of a log")).isEmpty();
