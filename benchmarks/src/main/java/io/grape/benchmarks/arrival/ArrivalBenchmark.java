@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -118,8 +120,12 @@ public final class ArrivalBenchmark {
             throws IOException {
         Directories.remove(directory);
         VectorShape shape = new VectorShape(set.dimension(), set.angular() ? Metric.COSINE : Metric.EUCLIDEAN);
-        try (VectorCollection collection = VectorCollection.open(
-                PointStoreConfig.of(directory, shape, BUDGET_BYTES), IndexConfig.of(set.dimension()))) {
+        try (ExecutorService pages = Executors.newSingleThreadExecutor(ThreadPriority.ordinary("pages"));
+                VectorCollection collection = VectorCollection.open(
+                        PointStoreConfig.of(directory, shape, BUDGET_BYTES).helpedBy(pages),
+                        IndexConfig.of(set.dimension()))) {
+            // As in a node, it has the priority of the thread that writes.
+            pages.execute(() -> ThreadPriority.add(settings.nice()));
             PointFeed feed = new PointFeed(collection, FloatRows.map(set.baseFile(), set.dimension()), set.dimension());
             return new ArrivalBenchmark(set, settings, collection, feed, out).measure(linked, round);
         } finally {

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.cluster;
 
+import io.grape.benchmarks.report.StolenTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,7 @@ public final class ClosedLoop {
         Histogram latencyNs = new SynchronizedHistogram(HIGHEST_NS, 3);
         AtomicLong failed = new AtomicLong();
         Semaphore free = new Semaphore(window);
+        StolenTime before = StolenTime.now();
         long beginNs = System.nanoTime();
         long endNs = beginNs + (long) (seconds * 1e9);
         String failure = "";
@@ -61,6 +63,12 @@ public final class ClosedLoop {
             failure = "interrupted";
         }
         double tookSeconds = (System.nanoTime() - beginNs) / 1e9;
-        return new OpenLoop.Outcome(latencyNs, failed.get(), tookSeconds, tookSeconds, failure);
+        return new OpenLoop.Outcome(
+                latencyNs,
+                failed.get(),
+                tookSeconds,
+                tookSeconds,
+                failure,
+                StolenTime.now().percentSince(before));
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.cluster;
 
+import io.grape.benchmarks.report.StolenTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,15 +32,22 @@ public final class OpenLoop {
      * @param seconds   how long it was
      * @param untilAnswered seconds from its beginning to the last answer
      * @param failure   what the first of the failed ones was told, empty if there is none
+     * @param stolenPercent of the processors' time meanwhile, which the host kept
      */
-    public record Outcome(Histogram latencyNs, long failed, double seconds, double untilAnswered, String failure) {
+    public record Outcome(
+            Histogram latencyNs,
+            long failed,
+            double seconds,
+            double untilAnswered,
+            String failure,
+            double stolenPercent) {
         /** Returns a percentile in milliseconds. */
         public double millis(double percentile) {
             return latencyNs.getValueAtPercentile(percentile) / 1e6;
         }
 
         /** Of no time. */
-        public static final Outcome NONE = new Outcome(new Histogram(HIGHEST_NS, 3), 0, 0, 0, "");
+        public static final Outcome NONE = new Outcome(new Histogram(HIGHEST_NS, 3), 0, 0, 0, "", 0);
 
         /** Returns what came of this stretch and the next. */
         public Outcome plus(Outcome next) {
@@ -50,7 +58,8 @@ public final class OpenLoop {
                     failed + next.failed,
                     seconds + next.seconds,
                     untilAnswered + next.untilAnswered,
-                    failure.isEmpty() ? next.failure : failure);
+                    failure.isEmpty() ? next.failure : failure,
+                    (stolenPercent * seconds + next.stolenPercent * next.seconds) / (seconds + next.seconds));
         }
 
         /** Returns answers a second. */
@@ -90,6 +99,7 @@ public final class OpenLoop {
         AtomicLong answered = new AtomicLong();
         AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
         long intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        StolenTime before = StolenTime.now();
         long beginNs = System.nanoTime();
         long endNs = Long.MAX_VALUE;
         long here = 0;
@@ -129,6 +139,7 @@ public final class OpenLoop {
                 failed.get() + due - answered.get(),
                 endNs / 1e9,
                 untilAnswered,
-                failure == null ? "" : failure.toString());
+                failure == null ? "" : failure.toString(),
+                StolenTime.now().percentSince(before));
     }
 }

@@ -57,7 +57,8 @@ public final class GrowthBenchmark {
             Column.lower("write p99 ms", 2),
             Column.lower("write p99 / before", 2),
             Column.lower("writes not acknowledged", 0),
-            Column.lower("seconds", 1));
+            Column.lower("seconds", 1),
+            new Column("kept by the host %", 1));
     private static final List<Column> MOVED = List.of(
             new Column("MiB", 1),
             Column.higher("MiB/s", 1),
@@ -385,7 +386,8 @@ public final class GrowthBenchmark {
                 writes.millis(99),
                 writes.millis(99) / writeP99,
                 (double) writes.failed(),
-                searches.seconds());
+                searches.seconds(),
+                searches.stolenPercent());
         for (Outcome outcome : List.of(searches, writes)) {
             if (!outcome.failure().isEmpty()) {
                 users.fact("first failure, " + name, outcome.failure());

@@ -59,7 +59,8 @@ final class FlatTail {
             new Column("points written", 0),
             new Column("shards moved", 0),
             Column.lower("searched again", 0),
-            new Column("seconds", 1));
+            new Column("seconds", 1),
+            new Column("kept by the host %", 1));
 
     private final BenchCluster cluster;
     private final GrapeClient client;
@@ -200,7 +201,8 @@ final class FlatTail {
                 (double) written.get(),
                 (double) moved.get(),
                 (double) again.getAndSet(0),
-                outcome.seconds());
+                outcome.seconds(),
+                outcome.stolenPercent());
         if (!outcome.failure().isEmpty()) {
             report.fact("first failure, " + name, outcome.failure());
         }
