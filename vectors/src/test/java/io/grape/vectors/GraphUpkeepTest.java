@@ -34,26 +34,8 @@ class GraphUpkeepTest {
     @Test
     void threeTurnoversOfAllPointsCostLessThanAPointOfRecall() {
         Random random = new Random(11);
-        try (PointStore store = PointStore.open(config(directory.resolve("old"), DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig());
-                PointStore fresh = PointStore.open(config(directory.resolve("new"), DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer freshIndexer = fresh.newIndexer(graphConfig())) {
-            for (int version = 0; version <= 3; version++) {
-                for (int id = 0; id < POINTS; id++) {
-                    float[] vector = clustered(random);
-                    put(store, id, version, vector);
-                    if (version == 3) {
-                        put(fresh, id, version, vector);
-                    }
-                    if (id % 50 == 0) {
-                        indexer.buildWork(200);
-                    }
-                }
-            }
-            GraphSearchTest.drain(indexer);
-            GraphSearchTest.drain(freshIndexer);
-            assertThat(recall(store, new Random(12))).isGreaterThan(recall(fresh, new Random(12)) - 0.01);
-        }
+        new Turnovers(Metric.EUCLIDEAN, graphConfig(), POINTS, () -> clustered(random))
+                .assertCostLessThanAPointOf(store -> recall(store, new Random(12)), directory);
     }
 
     @Test

@@ -98,27 +98,8 @@ class InnerProductGraphTest {
 
     @Test
     void threeTurnoversOfAllPointsCostLessThanAPointOfRecall() {
-        try (PointStore store = PointStore.open(config(directory.resolve("old"), DIMENSION, Metric.DOT));
-                GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
-                PointStore fresh = PointStore.open(config(directory.resolve("new"), DIMENSION, Metric.DOT));
-                GraphIndexer freshIndexer = fresh.newIndexer(graphConfig(DIMENSION))) {
-            for (int version = 0; version <= 3; version++) {
-                for (int id = 0; id < POINTS; id++) {
-                    float[] row = row(DIMENSION);
-                    put(store, id, version, row);
-                    if (version == 3) {
-                        put(fresh, id, version, row);
-                    }
-                    if (id % 50 == 0) {
-                        indexer.buildWork(200);
-                    }
-                }
-            }
-            GraphSearchTest.drain(indexer);
-            GraphSearchTest.drain(freshIndexer);
-
-            assertThat(recallOfFixedQueries(store)).isGreaterThan(recallOfFixedQueries(fresh) - 0.01);
-        }
+        new Turnovers(Metric.DOT, graphConfig(DIMENSION), POINTS, () -> row(DIMENSION))
+                .assertCostLessThanAPointOf(this::recallOfFixedQueries, directory);
     }
 
     private double recallOfFixedQueries(PointStore store) {

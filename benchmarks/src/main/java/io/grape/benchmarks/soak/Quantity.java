@@ -22,9 +22,6 @@ enum Quantity {
     /** Fewer cannot be judged. */
     static final int LEAST_SAMPLES = 8;
 
-    /** The data directory swings by more than its allowance with each copy that gives room back, and a shorter run has too few of them. */
-    private static final int LEAST_DISK_MINUTES = 5;
-
     private static final double MOST_GROWTH = 0.10;
 
     private final String label;
@@ -49,11 +46,6 @@ enum Quantity {
             case SESSIONS -> sample.sessions();
             case DISK_MIB -> sample.diskMib();
         };
-    }
-
-    /** Returns whether a run of so many minutes can tell that it grows. */
-    boolean isJudgedIn(double minutes) {
-        return this != DISK_MIB || minutes >= LEAST_DISK_MINUTES;
     }
 
     /** Both medians that the rule compares, and what it says. */
@@ -84,6 +76,6 @@ enum Quantity {
         for (Quantity each : values()) {
             text.append(String.format(Locale.ROOT, " %.0f (%s)", each.allowance, each.label));
         }
-        return text + "; the disk is judged in runs of " + LEAST_DISK_MINUTES + " minutes and more";
+        return text.toString();
     }
 }

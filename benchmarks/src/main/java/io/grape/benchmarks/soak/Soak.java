@@ -164,12 +164,10 @@ public final class Soak {
                 .fact("flat", Quantity.rule());
         boolean isFlat = true;
         for (Quantity quantity : Quantity.values()) {
-            boolean isJudged = quantity.isJudgedIn(settings.minutes());
             List<LineChart.Series> series = new ArrayList<>();
             for (int node = 0; node < samples.size(); node++) {
                 List<Sample> ofNode = samples.get(node);
                 Quantity.Verdict verdict = quantity.judge(ofNode);
-                double flat = verdict.isFlat() ? 1 : 0;
                 double[] figures =
                         ofNode.stream().mapToDouble(quantity::of).sorted().toArray();
                 report.row(
@@ -178,8 +176,8 @@ public final class Soak {
                         verdict.after(),
                         figures[0],
                         figures[figures.length - 1],
-                        isJudged ? flat : Double.NaN);
-                isFlat &= verdict.isFlat() || !isJudged;
+                        verdict.isFlat() ? 1 : 0);
+                isFlat &= verdict.isFlat();
                 series.add(new LineChart.Series(
                         "node " + (node + 1),
                         ofNode.stream()

@@ -23,7 +23,7 @@ class KernelsWithoutProfilesTest {
                 ChildJvm.start(WarmUp.class, options, directory.resolve("log"), List.of(directory.toString()))) {
             jvm.await(Duration.ofMinutes(5));
 
-            assertThat(jvm.printed()).anyMatch(line -> line.endsWith("not-compiled=0"));
+            assertThat(jvm.printed()).anyMatch(line -> line.endsWith("kernel=PanamaKernel not-compiled=0"));
         }
     }
 

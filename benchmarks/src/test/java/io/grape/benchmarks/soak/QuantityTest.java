@@ -32,12 +32,6 @@ class QuantityTest {
     }
 
     @Test
-    void aShortRunJudgesAllButTheDisk() {
-        assertThat(Quantity.values()).filteredOn(each -> !each.isJudgedIn(0.5)).containsExactly(Quantity.DISK_MIB);
-        assertThat(Quantity.values()).allMatch(each -> each.isJudgedIn(20));
-    }
-
-    @Test
     void theRuleIsToldAndTooFewSamplesAreRefused() {
         assertThat(Quantity.rule()).contains("first quarter", "8 (heap after GC, MiB)", "1 (sessions)");
         assertThatThrownBy(() -> new Soak.Settings(1, 7, 100, 10)).hasMessageContaining("at least 8 samples");

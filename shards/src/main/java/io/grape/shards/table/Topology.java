@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,30 +26,28 @@ public final class Topology {
     private final int[] nodeIds;
     private final int[] zoneOf;
     private final int[] zoneSizes;
-    private final Map<Integer, Double> weights;
 
     /** Made when it is first asked for: that takes milliseconds, and the choice of leaders, on a pipeline's thread, does without. */
     private volatile @Nullable ConsistentHashRing ring;
 
-    private Topology(List<NodeSpec> nodes, int[] zoneOf, int[] zoneSizes, Map<Integer, Double> weights) {
+    private Topology(List<NodeSpec> nodes, int[] zoneOf, int[] zoneSizes) {
         this.nodes = nodes;
         this.nodeIds = nodes.stream().mapToInt(NodeSpec::nodeId).toArray();
         this.zoneOf = zoneOf;
         this.zoneSizes = zoneSizes;
-        this.weights = weights;
     }
 
     /** Numbers the nodes. At least one node; no node id twice. */
     public static Topology of(List<NodeSpec> specs) {
         List<NodeSpec> nodes = new ArrayList<>(specs);
         nodes.sort(Comparator.comparingInt(NodeSpec::nodeId));
-        Map<Integer, Double> weights = new HashMap<>();
+        Set<Integer> named = new HashSet<>();
         Map<String, Integer> zones = new HashMap<>();
         int[] zoneOf = new int[nodes.size()];
         int[] sizes = new int[nodes.size()];
         for (int i = 0; i < zoneOf.length; i++) {
             NodeSpec node = nodes.get(i);
-            if (weights.put(node.nodeId(), node.weight()) != null) {
+            if (!named.add(node.nodeId())) {
                 throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "node " + node.nodeId() + " is named twice");
             }
             // The line break keeps a lone node apart from a zone that is called by a number.
@@ -57,8 +58,9 @@ public final class Topology {
         if (nodes.isEmpty()) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "there is no node to place anything on");
         }
-        weights.forEach(ConsistentHashRing::virtualNodes); // refuses what no ring takes
-        return new Topology(List.copyOf(nodes), zoneOf, Arrays.copyOf(sizes, zones.size()), weights);
+        // Refuses now what no ring takes.
+        nodes.forEach(node -> ConsistentHashRing.virtualNodes(node.nodeId(), node.weight()));
+        return new Topology(List.copyOf(nodes), zoneOf, Arrays.copyOf(sizes, zones.size()));
     }
 
     /** Returns the number of nodes. */
@@ -75,7 +77,7 @@ public final class Topology {
     public ConsistentHashRing ring() {
         ConsistentHashRing made = ring;
         if (made == null) {
-            made = ConsistentHashRing.of(weights);
+            made = ConsistentHashRing.of(nodes.stream().collect(Collectors.toMap(NodeSpec::nodeId, NodeSpec::weight)));
             ring = made;
         }
         return made;

@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 
 /**
  * Work of the background that a thread of higher priority may come to wait for. From then on it runs with the priority of the one that waits (Sha,
- * Rajkumar and Lehoczky, "Priority Inheritance Protocols", 1990, section III): without that, half a second of it takes ten on a busy machine, and
- * clients wait as long.
+ * Rajkumar and Lehoczky, "Priority Inheritance Protocols", 1990, section III): without that, a warm-up of the stores took nine seconds on a busy machine, and
+ * clients waited as long.
  *
  * <p>It is run once, by whoever comes first. Any thread.
  *

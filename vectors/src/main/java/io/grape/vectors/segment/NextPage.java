@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * every entry behind the one that needs them would wait as long.
  *
  * <p>Nothing depends on the helper: what it has not begun when the writer {@link #take takes} the page is left to the writer, and no zero is
- * written after that. The lock is taken twice for a page. Threads: the file's writer, and the helper in {@link #run}.
+ * written after that. The writer takes the lock only when it needs more zeros, and waits for a helper that is at work. Threads: the file's writer, and the helper in {@link #run}.
  */
 final class NextPage implements Runnable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NextPage.class);
