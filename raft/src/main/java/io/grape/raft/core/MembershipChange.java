@@ -128,6 +128,7 @@ final class MembershipChange {
         return peer != null
                 && (!state.lives.isTracked() || holdsItsBinding(peer))
                 && peer.state() == ProgressState.REPLICATE
+                && !peer.slowStart().isUnderWay()
                 && state.log.lastIndex() - peer.match() <= state.config.limits().maxEntriesPerAppend();
     }
 

@@ -3,6 +3,7 @@ package io.grape.raft.core;
 import io.grape.codecs.HotPath;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressState;
+import io.grape.raft.core.progress.SlowStart;
 
 /**
  * Writes the leader's log to its peers, once a batch: entries, heartbeats, read confirmations and repeats.
@@ -33,6 +34,9 @@ final class Replicator {
         boolean readRound = state.reads.beginRound();
         for (int i = 0; i < state.peers.count(); i++) {
             Progress peer = state.peers.peer(i);
+            if (!peer.slowStart().isOver() && state.membership().isVoter(peer.nodeId())) {
+                peer.slowStart().end();
+            }
             if (peer.state() == ProgressState.REPLICATE) {
                 pipeline(peer, readRound, nowNs, out);
             } else if (peer.state() == ProgressState.PROBE) {
@@ -56,10 +60,7 @@ final class Replicator {
             probe(peer, readRound, nowNs, out);
             return;
         }
-        boolean sent = false;
-        while (peer.next() <= state.log.lastIndex() && sendEntries(peer, nowNs, out)) {
-            sent = true;
-        }
+        boolean sent = sendWindow(peer, nowNs, out);
         if (!sent && nowNs >= askDueNs(peer)) {
             state.counters.retransmits++;
             peer.asked(nowNs);
@@ -67,6 +68,23 @@ final class Replicator {
         } else if (!sent && (readRound || isHeartbeatDue(peer, nowNs) || isCommitDue(peer, nowNs))) {
             beat(peer, nowNs, out);
         }
+    }
+
+    /** Sends what the window has room for, and for a learner its {@link SlowStart}; returns whether that was anything. */
+    @HotPath
+    private boolean sendWindow(Progress peer, long nowNs, RaftOutput out) {
+        SlowStart pace = peer.slowStart();
+        if (!pace.isOver()) {
+            pace.look(state.log.lastIndex() + state.reads.currentRound(), nowNs);
+        }
+        boolean sent = false;
+        while (peer.next() <= state.log.lastIndex() && pace.admits() && sendEntries(peer, nowNs, out)) {
+            sent = true;
+        }
+        if (peer.next() > state.log.lastIndex()) {
+            pace.end();
+        }
+        return sent;
     }
 
     /** One append at a time. The first carries entries, since it mostly succeeds; repeats carry none. */
@@ -100,7 +118,7 @@ final class Replicator {
         long last = Math.min(log.lastIndex(), first + limits.maxEntriesPerAppend() - 1);
         int bytes = log.payloadLengthAt(first);
         int count = 1;
-        while (first + count <= last) {
+        while (first + count <= last && peer.slowStart().admitsMore(count, bytes)) {
             int length = log.payloadLengthAt(first + count);
             if (bytes + length > limits.maxBytesPerAppend()) {
                 break;
@@ -177,7 +195,8 @@ final class Replicator {
         if (owesCommit(peer)) {
             due = Math.min(due, commitDueNs(peer));
         }
-        // Whether the window or the output was full, the next tick is soon enough to look again.
+        // Whether the window or the output was full or a learner is held back, the next tick is soon enough to look
+        // again.
         return peer.next() <= state.log.lastIndex() ? Long.MIN_VALUE : due;
     }
 

@@ -13,6 +13,7 @@ public final class Progress {
     private final int nodeId;
     private final InflightWindow inflight;
     private final RoundTrip roundTrip = new RoundTrip();
+    private final SlowStart slowStart = new SlowStart();
     private ProgressState state = ProgressState.PROBE;
     private long match;
     private long next = 1;
@@ -53,6 +54,7 @@ public final class Progress {
     /** Begins a term: nothing is known but the leader's own last index. */
     public void reset(long lastIndex, long assumedRoundTripNs, long nowNs) {
         roundTrip.reset(assumedRoundTripNs);
+        slowStart.reset();
         match = 0;
         ackedBefore = 0;
         next = lastIndex + 1;
@@ -150,6 +152,7 @@ public final class Progress {
     public long sentEntries(long lastIndex, int bytes, long nowNs) {
         if (state == ProgressState.REPLICATE) {
             inflight.add(lastIndex, bytes, nowNs);
+            slowStart.sent((int) (lastIndex + 1 - next), bytes);
             next = lastIndex + 1;
         } else {
             probeOutstanding = true;
@@ -300,6 +303,12 @@ public final class Progress {
     /** Returns the unanswered appends. */
     public InflightWindow inflight() {
         return inflight;
+    }
+
+    /** Returns what holds entries back while the peer is a learner that catches up. */
+    @HotPath
+    public SlowStart slowStart() {
+        return slowStart;
     }
 
     /** Returns whether a probe waits for its answer. */
