@@ -31,7 +31,7 @@ final class MovedData {
      * What moved.
      *
      * @param bytes    of snapshots that arrived and of shards that were handed over
-     * @param sealedNs for each shard that was sealed, for how long by the node that saw it longest
+     * @param sealedNs for each shard that was sealed, for how long by the leader that saw it longest
      */
     record Moved(double bytes, Histogram sealedNs) {
         /** Returns a percentile of those times, milliseconds; NaN if no shard was sealed. */

@@ -193,7 +193,7 @@ public final class HandoffDuty implements InboundDuty {
                 givenUp.remove(entry.shard());
                 room.giveBack(entry.shard());
                 peers.forget(entry);
-                meter.seals().saw(entry.shard(), entry.migration().migrationId(), false, nowNs);
+                meter.seals().saw(entry.shard(), entry.migration().migrationId(), false, false, nowNs);
             }
         }
     }
@@ -246,7 +246,7 @@ public final class HandoffDuty implements InboundDuty {
         long id = entry.migration().migrationId();
         boolean isWaiting = there.source().holding().sealedFor() == id
                 || here.destination().holding().sealedFor() == id;
-        meter.seals().saw(entry.shard(), id, isWaiting, nowNs);
+        meter.seals().saw(entry.shard(), id, isWaiting, source.isLed() || destination.isLed(), nowNs);
         boolean isGivenUp = givenUp.getOrDefault(entry.shard(), 0L) == id || isTooLarge(entry, here);
         HandoffStep step = HandoffCoordinator.next(entry, there.source(), here.destination(), limits, isGivenUp);
         if (step == HandoffStep.COPY && isQuiet(source, here)) {

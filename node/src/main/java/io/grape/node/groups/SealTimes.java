@@ -9,6 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * For how long writes to shards waited, as this node saw its replicas of both groups: from the seal until the destination took writes, or the
  * source went on. As fine as the looks of {@link HandoffDuty}, a millisecond.
  *
+ * <p>A seal counts where the source or the destination was led at some moment of it, because that is where writes wait. Another replica may be reading a log
+ * of long ago, at whatever pace.
+ *
  * <p>Thread: the inbound agent's writes; any reads.
  */
 public final class SealTimes {
@@ -18,24 +21,31 @@ public final class SealTimes {
     private volatile long count;
     private volatile long maxNs;
 
-    private record Open(long migrationId, long sinceNs) {}
+    private record Open(long migrationId, long sinceNs, boolean hasLed) {}
 
     /**
      * Looks at a shard that is being handed over.
      *
      * @param isWaiting whether the source is sealed, or the destination owns the shard and takes no writes yet
+     * @param leads     whether this node leads one of the two groups
      */
-    void saw(int shard, long migrationId, boolean isWaiting, long nowNs) {
+    void saw(int shard, long migrationId, boolean isWaiting, boolean leads, long nowNs) {
         Open since = open.get(shard);
         if (since != null && since.migrationId() != migrationId) {
             open.remove(shard);
             since = null;
         }
-        if (isWaiting && since == null) {
-            open.put(shard, new Open(migrationId, nowNs));
-        } else if (!isWaiting && since != null) {
+        if (since == null) {
+            if (isWaiting) {
+                open.put(shard, new Open(migrationId, nowNs, leads));
+            }
+        } else if (!isWaiting) {
             open.remove(shard);
-            close(shard, nowNs - since.sinceNs());
+            if (since.hasLed()) {
+                close(shard, nowNs - since.sinceNs());
+            }
+        } else if (leads && !since.hasLed()) {
+            open.put(shard, new Open(migrationId, since.sinceNs(), true));
         }
     }
 
