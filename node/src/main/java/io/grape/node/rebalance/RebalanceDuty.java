@@ -171,7 +171,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
 
     private RunProgress progress(RebalanceRun run) {
         ShardTable table = groups.router().table();
-        int atATime = Math.min(window.size(), settings.limits().maxMoving(table.shardCount()));
+        int atATime = Math.min(window.open(), settings.limits().maxMoving(table.shardCount()));
         RunProgress.Together most = new RunProgress.Together(atATime, settings.mostBytes());
         List<Integer> owners = cluster.replicas().owners(table);
         return RunProgress.of(run, table, owners, cluster.migrations(), most, figures.underReplicated() == 0);

@@ -13,6 +13,10 @@ public final class Activity {
     private static final long BULK_BYTES_PER_SECOND = 1 << 20;
 
     private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** So many points in batches within a window are the beginning of bulk writes, which the journal would tell a window later. */
+    private static final int BULK_POINTS = 256;
+
     private static final long BULK_LASTS_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SEARCHED_LASTS_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -20,7 +24,9 @@ public final class Activity {
     private long windowNs;
     private long windowBytes;
     private long seenSearches;
+    private long windowPoints;
     private long bulkNs;
+    private long bulkBeganNs;
     private long searchedNs;
     private long lookedNs;
     private volatile boolean bulk;
@@ -56,12 +62,33 @@ public final class Activity {
         long wrote = writtenBytes - windowBytes;
         windowNs = nowNs;
         windowBytes = writtenBytes;
+        windowPoints = 0;
         if (wrote * TimeUnit.SECONDS.toNanos(1) / passedNs >= BULK_BYTES_PER_SECOND) {
-            bulkNs = nowNs;
-            bulk = true;
+            sawBulk();
         } else if (bulk && nowNs - bulkNs > BULK_LASTS_NS) {
             bulk = false;
         }
+    }
+
+    /** Notes a batch that is on its way to the journal. The looking thread. */
+    void letIn(int points) {
+        windowPoints += points;
+        if (windowPoints >= BULK_POINTS) {
+            sawBulk();
+        }
+    }
+
+    private void sawBulk() {
+        if (!bulk) {
+            bulkBeganNs = lookedNs;
+            bulk = true;
+        }
+        bulkNs = lookedNs;
+    }
+
+    /** Returns for how long there have been bulk writes, if there are any, nanoseconds. The looking thread. */
+    long bulkForNs() {
+        return lookedNs - bulkBeganNs;
     }
 
     /** Returns when the looking thread looked last. That thread. */

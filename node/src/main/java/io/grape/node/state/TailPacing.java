@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>While the node is written to in bulk, linking waits until a tail is as long as it may be then: ingestion has the cores. While it is
  * searched too, that is what a search scans in a fraction of a millisecond; and where a tail is twice as long, bulk writes are let in at half
- * the rate at which rows are linked, so that it becomes shorter without a stop. Until then they are let in one after the other: what a client has on its way,
- * some thousand points, would take all cores for a tenth of a second.
+ * the rate at which rows are linked, so that it becomes shorter without a stop. Until then they are let in one after the other, and slowly in their first seconds: what a client
+ * has on its way, some thousand points, would take all cores for a quarter of a second.
  *
  * <p>{@link #mayLink} is for the threads that link; a {@link Gate} is for the one thread that lets writes in.
  */
@@ -29,6 +29,11 @@ public final class TailPacing implements LinkingPace {
 
     /** After which a batch is not waited for: it may have come to nothing. */
     private static final long LONGEST_TURN_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** What a point of a batch is given at the beginning of bulk writes; half as much after each second of them. */
+    private static final long FIRST_POINT_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private static final long HALVING_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Activity activity;
     private final long deferredBytes;
@@ -64,6 +69,7 @@ public final class TailPacing implements LinkingPace {
         private long openAtLinked;
         private long openAtRows;
         private long openedNs;
+        private int openedPoints;
         private long letInNs;
 
         private Gate() {}
@@ -74,18 +80,25 @@ public final class TailPacing implements LinkingPace {
             if (collection.isTailFull()) {
                 return true;
             }
-            boolean mayBeSlowed = activity.isSearched() && activity.isBulk();
-            if (!mayBeSlowed) {
+            if (!activity.isSearched()) {
+                return false;
+            }
+            boolean isBatch = points >= LEAST_BATCH;
+            if (!activity.isBulk()) {
+                activity.letIn(isBatch ? points : 0);
                 return false;
             }
             long linked = collection.indexedRows();
             boolean isLong = collection.tailBytes() > 2 * searchedBytes;
-            if (isLong ? linked < openAtLinked && !isTrickle(points) : points >= LEAST_BATCH && isStoring(collection)) {
+            if (isLong
+                    ? linked < openAtLinked && !isTrickle(points)
+                    : isBatch && (isStoring(collection) || isTooSoon())) {
                 return true;
             }
             letInNs = activity.lookedNs();
             openAtLinked = linked + (long) LINKED_PER_WRITTEN * points;
-            if (points >= LEAST_BATCH) {
+            if (isBatch) {
+                openedPoints = points;
                 openAtRows = collection.points().rowCount() + points;
                 openedNs = activity.lookedNs();
             }
@@ -99,6 +112,13 @@ public final class TailPacing implements LinkingPace {
         @HotPath
         private boolean isTrickle(int points) {
             return activity.lookedNs() - letInNs >= points * TRICKLE_NS;
+        }
+
+        /** Whether the batch that was let in last has not had its time. */
+        @HotPath
+        private boolean isTooSoon() {
+            long halvings = Math.min(activity.bulkForNs() / HALVING_NS, Long.SIZE - 1);
+            return activity.lookedNs() - openedNs < (openedPoints * FIRST_POINT_NS) >> halvings;
         }
 
         /** Whether the batch that was let in last is not among the rows yet. */

@@ -22,6 +22,24 @@ class MoveWindowTest {
     }
 
     @Test
+    void theFirstMoveOfAProcessGoesAloneAndThoseOfLaterPlansDoNot() {
+        window.saw(1, 0, 7 * SECOND);
+        assertThat(window.open()).isOne();
+        window.saw(1, 1, 7 * SECOND + 1);
+        assertThat(window.open()).isEqualTo(2);
+
+        window.saw(2, 0, 60 * SECOND);
+        assertThat(window.open()).isEqualTo(LEAST);
+    }
+
+    @Test
+    void aFirstMoveThatIsStuckHoldsUpNoOther() {
+        window.saw(1, 0, 0);
+        window.saw(1, 0, 3 * SECOND);
+        assertThat(window.open()).isEqualTo(LEAST);
+    }
+
+    @Test
     void theNextPlanOfADrainKeepsThePace() {
         window.saw(1, 0, 0);
         window.saw(1, LEAST, 1);

@@ -88,7 +88,7 @@ class TailPacingTest {
             searches++;
             pass(1, 0);
             for (int single = 0; single < 50; single++) {
-                assertThat(gate.mustWait(points, 100))
+                assertThat(gate.mustWait(points, 10))
                         .as("nobody writes in bulk")
                         .isFalse();
             }
@@ -121,7 +121,7 @@ class TailPacingTest {
             fill(points, dimension, 0, 2_500);
             assertThat(points.buildWork(4)).isPositive();
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
-            pass(20, 1_000_000);
+            passTheBeginningOfBulkWrites();
             assertThat(gate.mustWait(points, 100)).isFalse();
             assertThat(gate.mustWait(points, 100)).as("nobody searches").isFalse();
             searches++;
@@ -152,7 +152,7 @@ class TailPacingTest {
                 PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
                 IndexConfig.of(dimension))) {
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
-            pass(20, 1_000_000);
+            passTheBeginningOfBulkWrites();
             searches++;
             pass(1, 50_000);
             for (int first = 0; first < 500; first += 100) {
@@ -161,6 +161,41 @@ class TailPacingTest {
                 fill(points, dimension, first, 100);
             }
         }
+    }
+
+    @Test
+    void besideSearchesBulkWritesBeginWithAThousandPointsASecondAndDouble(@TempDir Path directory) {
+        int dimension = 16;
+        try (VectorCollection points = VectorCollection.open(
+                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
+                IndexConfig.of(dimension))) {
+            TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
+            pass(2_000, 0);
+            searches++;
+            pass(1, 0);
+            int rows = 0;
+            while (rows < 4_000 && !gate.mustWait(points, 100)) {
+                rows += 100;
+            }
+            assertThat(rows).as("before the journal has seen any").isEqualTo(400);
+            fill(points, dimension, 0, rows);
+            for (long pointsPerSecond : new long[] {1_000, 2_000, 4_000}) {
+                int before = rows;
+                for (int ms = 0; ms < 1_000; ms++) {
+                    searches++;
+                    pass(1, 50_000);
+                    if (!gate.mustWait(points, 100)) {
+                        fill(points, dimension, rows, 100);
+                        rows += 100;
+                    }
+                }
+                assertThat(rows - before).isEqualTo(pointsPerSecond);
+            }
+        }
+    }
+
+    private void passTheBeginningOfBulkWrites() {
+        pass(30_000, 1_500_000_000L);
     }
 
     private static void link(VectorCollection points, int rows) {
