@@ -5,6 +5,7 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
@@ -13,6 +14,9 @@ import io.grape.node.demo.cluster.Await;
 import io.grape.transport.FreePorts;
 import io.grape.vectors.VectorsWarmup;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +33,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code grape train}: three nodes in one process go through what a node does in its first minutes: a start, writes that are replicated, searches,
- * and shards that are handed over; then a start from a checkpoint. So the JVM can record which classes that takes ({@code
+ * a fourth node that joins and leaves, its pages; then a start from a checkpoint. So the JVM can record which classes that takes ({@code
  * -XX:AOTCacheOutput}). The launcher runs it after a build.
  */
 @Command(name = "train", hidden = true, description = "Lets the JVM record what the start of a node needs.")
@@ -38,14 +42,16 @@ final class TrainCommand implements Callable<Integer> {
     private static final int DIMENSION = 100;
 
     /** Enough for a graph in each group. */
-    private static final int POINTS = 5_000;
+    private static final int POINTS = 7_500;
 
-    private static final int GROUPS = 2;
+    /** Fewer than there are nodes, so that some hear of a hand-off from others only. */
+    private static final int REPLICAS = 2;
+
+    private static final int SHARDS = 64;
     private static final int BATCH = 100;
     private static final int SEARCHES = 50;
 
-    /** Of 1,024: first they are handed from one group to the next, then back. */
-    private static final int MOVED_SHARDS = 24;
+    private static final List<String> PAGES = List.of("/metrics", "/livez", "/shards", "/migrations");
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -68,33 +74,42 @@ final class TrainCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    /** The last one joins later. */
     private static List<NodeConfig> configure(Path data) throws IOException {
-        List<Integer> ports = FreePorts.find(NODES);
+        List<Integer> ports = FreePorts.find(NODES + 1);
         String members = IntStream.range(0, NODES)
                 .mapToObj(id -> "{ id: " + id + ", endpoint: 'localhost:" + ports.get(id) + "' }")
                 .collect(Collectors.joining(", "));
         List<NodeConfig> configs = new ArrayList<>();
-        for (int id = 0; id < NODES; id++) {
+        for (int id = 0; id <= NODES; id++) {
+            String joining = id < NODES
+                    ? ""
+                    : ", { id: " + id + ", endpoint: 'localhost:" + ports.get(id) + "', joining: true }";
             Path file = data.resolve("node-" + id + ".yaml");
             Files.writeString(
                     file,
-                    "node: { id: " + id + " }\ncluster: { groups: " + GROUPS + ", members: [ " + members
-                            + " ] }\ndata: { directory: '" + data.resolve("node-" + id) + "' }\n");
+                    "node: { id: " + id + " }\ncluster: { shards: " + SHARDS + ", replicas: " + REPLICAS
+                            + ", members: [ " + members + joining + " ] }\nhttp: { port: 0 }\ndata: { directory: '"
+                            + data.resolve("node-" + id) + "' }\n");
             configs.add(NodeConfigFile.load(file, Map.of()));
         }
         return configs;
     }
 
-    private static void run(List<NodeConfig> configs, boolean isFirst) {
+    private static void run(List<NodeConfig> configs, boolean isFirst) throws IOException {
+        List<NodeConfig> first = configs.subList(0, NODES);
         List<GrapeNode> nodes = new ArrayList<>();
         try {
-            configs.forEach(config -> nodes.add(GrapeNode.launch(config)));
+            first.forEach(config -> nodes.add(GrapeNode.launch(config)));
             try (GrapeClient client = GrapeClient.connect(ClientConfig.builder()
-                    .endpoints(configs.stream().map(NodeConfig::endpoint).toList())
+                    .endpoints(first.stream().map(NodeConfig::endpoint).toList())
                     .connectTimeout(PATIENCE)
                     .requestTimeout(PATIENCE)
                     .build())) {
                 use(client, isFirst);
+                if (isFirst) {
+                    growAndShrink(client, configs.getLast());
+                }
             }
         } finally {
             nodes.forEach(GrapeNode::close);
@@ -122,20 +137,48 @@ final class TrainCommand implements Callable<Integer> {
             client.search(collection, vector, 10, i % 2 == 0 ? Consistency.LOCAL : Consistency.LINEARIZABLE);
         }
         client.upsert(collection, new PointBatch(DIMENSION).add(1, vector));
-        if (isFirst) {
-            handOver(client, 1);
-            handOver(client, 0);
+    }
+
+    /** A node joins, gets replicas and a group with shards, and gives all of it back. */
+    private static void growAndShrink(GrapeClient client, NodeConfig joining) throws IOException {
+        client.admin().addNode(joining.nodeId(), joining.endpoint());
+        try (GrapeNode node = GrapeNode.launch(joining)) {
+            Await.until("a group for the new node", PATIENCE, () -> isSettledWith(client, NODES + 1));
+            client.shards().run();
+            Await.until(
+                    "shards to be spread",
+                    PATIENCE,
+                    () -> !client.shards().rebalance().isRunning());
+            readPages(node);
+            client.admin().drain(joining.nodeId());
+            Await.until(
+                    "the new node to be emptied",
+                    PATIENCE,
+                    () -> isSettledWith(client, NODES)
+                            && client.admin()
+                                    .placement()
+                                    .groupsOf(joining.nodeId())
+                                    .isEmpty()
+                            && !client.shards().rebalance().isRunning());
+            client.admin().removeNode(joining.nodeId());
+            Await.until(
+                    "it to leave", PATIENCE, () -> !client.admin().placement().hasNode(joining.nodeId()));
         }
     }
 
-    private static void handOver(GrapeClient client, int places) {
-        for (int shard = 0; shard < MOVED_SHARDS; shard++) {
-            client.shards().move(shard, 1 + (shard + places) % GROUPS);
+    private static boolean isSettledWith(GrapeClient client, int groups) {
+        ReplicaPlacement placement = client.admin().placement();
+        long serving = placement.groups().stream()
+                .filter(group -> group.phase() == ReplicaPlacement.Phase.SERVING)
+                .count();
+        return serving == groups && placement.isSettled();
+    }
+
+    private static void readPages(GrapeNode node) throws IOException {
+        for (String page : PAGES) {
+            try (InputStream in = URI.create(node.httpUrl() + page).toURL().openStream()) {
+                in.transferTo(OutputStream.nullOutputStream());
+            }
         }
-        Await.until(
-                "shards to move",
-                PATIENCE,
-                () -> IntStream.range(0, MOVED_SHARDS)
-                        .allMatch(shard -> client.shards().table().groupOf(shard) == 1 + (shard + places) % GROUPS));
     }
 }
