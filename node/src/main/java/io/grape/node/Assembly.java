@@ -197,7 +197,9 @@ final class Assembly {
         NodeThreads waiting = waiting(transport, consensus, journal, force);
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
-        run(NodeThreads.withCompilerShare(upkeep.agent()), NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
+        run(
+                NodeThreads.withCompilerShare(upkeep.agent(), threads::get),
+                NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
         run(force, waiting.force());
         run(GroupParts.applySide(parts, table, clock), waiting.apply());
         QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));

@@ -3,7 +3,10 @@ package io.grape.node;
 import io.grape.vectors.priority.ScheduledThread;
 import io.grape.vectors.priority.ScheduledThread.Times;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * Lends the JVM's second compiler the priority of the threads that go first while they keep it from the processors.
  *
  * <p>They go first because they mostly sleep. Where they do not, that is often for want of the very code that the compiler waits to make: an inversion of priorities, which
- * lasts as long as the load. A loan ends after some seconds, so that a compiler that is merely busy stays behind them. Thread: that of the upkeep.
+ * lasts as long as the load. A loan ends after some seconds, so that a compiler that is merely busy stays behind them. So does one that waits for the compilers of other
+ * processes while the threads of its own have little to do: nothing that it makes would be worth their waiting. Thread: that of the upkeep.
  */
 final class CompilerShare implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(CompilerShare.class);
@@ -28,10 +32,22 @@ final class CompilerShare implements Agent {
     /** So many times as long as it runs a thread waits beside one whose nice value is lower by 10. */
     private static final int STARVED = 9;
 
+    /** Threads that go first are busy if together they have more than one part in so many of a core. */
+    private static final int BUSY = 4;
+
+    private static final List<String> FIRST_ROLES = List.of("pipeline", "apply", "query");
+
+    private final Function<String, @Nullable Thread> threads;
+    private long firstBeforeNs;
     private @Nullable ScheduledThread compiler;
     private Times before = new Times(0, 0);
     private long lookedNs;
     private boolean isLent;
+
+    /** @param threads of the node by the roles of their agents; null for one that does not run yet */
+    CompilerShare(Function<String, @Nullable Thread> threads) {
+        this.threads = threads;
+    }
 
     @Override
     public void onStart() {
@@ -59,15 +75,31 @@ final class CompilerShare implements Agent {
 
     private void look(ScheduledThread watched, long passedNs) throws IOException {
         Times now = watched.times();
+        long firstNs = firstRanNs();
         if (isLent) {
             isLent = !watched.nice(0);
-        } else if (isStarved(before, now, passedNs)) {
+        } else if (isStarved(before, now, passedNs) && areBusy(firstNs - firstBeforeNs, passedNs)) {
             isLent = watched.nice(NodeThreads.FIRST);
             if (!isLent) {
                 giveUp("no thread may go first");
             }
         }
         before = now;
+        firstBeforeNs = firstNs;
+    }
+
+    private long firstRanNs() {
+        long sumNs = 0;
+        for (String role : FIRST_ROLES) {
+            Thread thread = threads.apply(role);
+            sumNs += thread == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
+        }
+        return sumNs;
+    }
+
+    /** Whether threads that ran for so long between two looks would gain much by better code. */
+    static boolean areBusy(long ranNs, long passedNs) {
+        return ranNs > passedNs / BUSY;
     }
 
     /** Whether a thread waited for a processor most of the time between two looks, and hardly had one. */

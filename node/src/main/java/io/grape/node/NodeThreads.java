@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,8 +99,8 @@ final class NodeThreads {
     }
 
     /** Returns an agent that also sees to it that the second compiler is not kept from the cores. */
-    static Agent withCompilerShare(Agent agent) {
-        return together(agent.roleName(), List.of(agent, new CompilerShare()));
+    static Agent withCompilerShare(Agent agent, Function<String, @Nullable Thread> threads) {
+        return together(agent.roleName(), List.of(agent, new CompilerShare(threads)));
     }
 
     /** Tells when the pipeline has nothing to do but to say, once a heartbeat, that the node lives. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.priority.ScheduledThread.Times;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,5 +25,13 @@ class CompilerShareTest {
         assertThat(CompilerShare.isStarved(before, now, SECONDS.toNanos(1)))
                 .as(how)
                 .isEqualTo(isStarved);
+    }
+
+    @Test
+    void threadsThatMostlySleepHaveNoUseForALoan() {
+        assertThat(CompilerShare.areBusy(MILLISECONDS.toNanos(170), SECONDS.toNanos(1)))
+                .isFalse();
+        assertThat(CompilerShare.areBusy(MILLISECONDS.toNanos(550), SECONDS.toNanos(1)))
+                .isTrue();
     }
 }
