@@ -2,7 +2,7 @@ package io.grape.vectors.collection;
 
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Arrays;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -18,8 +18,12 @@ public final class IndexBuilder implements Agent {
 
     private static final long SHORT_TAIL_ROWS = 1_024;
 
-    private final CopyOnWriteArrayList<VectorCollection> collections = new CopyOnWriteArrayList<>();
     private final LinkingPace pace;
+
+    /** Replaced, never changed. The iterator of a list would be garbage in every turn for as long as the second compiler has not seen to it. */
+    @SuppressWarnings("VolatileArrayField")
+    private volatile VectorCollection[] collections = {};
+
     private volatile boolean held;
     private volatile boolean hasHelpers;
     private volatile boolean hasCaughtUp;
@@ -54,8 +58,16 @@ public final class IndexBuilder implements Agent {
     }
 
     /** Takes over the linking of a collection, until it is closed. */
-    public void add(VectorCollection collection) {
-        collections.add(collection);
+    public synchronized void add(VectorCollection collection) {
+        VectorCollection[] more = Arrays.copyOf(collections, collections.length + 1);
+        more[more.length - 1] = collection;
+        collections = more;
+    }
+
+    private synchronized void remove(VectorCollection collection) {
+        collections = Arrays.stream(collections)
+                .filter(other -> !other.equals(collection))
+                .toArray(VectorCollection[]::new);
     }
 
     /**
@@ -65,7 +77,7 @@ public final class IndexBuilder implements Agent {
      */
     public IndexHelper newHelper(int number) {
         hasHelpers = true;
-        return new IndexHelper(collections, pace, number);
+        return new IndexHelper(() -> collections, pace, number);
     }
 
     /** The calling thread is the builder's from now on, and steps aside for others once there may be something to link. */
@@ -125,7 +137,7 @@ public final class IndexBuilder implements Agent {
         if (e.reason() != Reason.STORE_CLOSED) {
             throw e;
         }
-        collections.remove(collection);
+        remove(collection);
         collection.endBuilding();
     }
 

@@ -3,9 +3,10 @@ package io.grape.vectors.collection;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
-import java.util.List;
+import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
 
 /**
@@ -20,16 +21,17 @@ public final class IndexHelper implements Agent {
 
     private static final int ROWS_A_TURN = 1;
 
-    private final List<VectorCollection> collections;
+    private final Supplier<VectorCollection[]> collections;
     private final LinkingPace pace;
     private final int number;
     private final IdentityHashMap<VectorCollection, GraphIndexer> linking = new IdentityHashMap<>();
+    private VectorCollection[] seen = {};
 
     /**
-     * @param collections of the builder, shared with it
+     * @param collections of the builder: another array after each change
      * @param pace        as the builder's
      */
-    IndexHelper(List<VectorCollection> collections, LinkingPace pace, int number) {
+    IndexHelper(Supplier<VectorCollection[]> collections, LinkingPace pace, int number) {
         this.collections = collections;
         this.pace = pace;
         this.number = number;
@@ -41,9 +43,15 @@ public final class IndexHelper implements Agent {
     }
 
     @Override
+    @SuppressWarnings({"ReferenceEquality", "ArrayEquals"}) // no array is changed
     public int doWork() {
+        VectorCollection[] now = collections.get();
+        if (now != seen) {
+            seen = now;
+            forgetClosed();
+        }
         int done = 0;
-        for (VectorCollection collection : collections) {
+        for (VectorCollection collection : now) {
             if (collection.tailRows() >= LEAST_ROWS && collection.mayLink(pace)) {
                 done += link(collection);
             }
@@ -51,7 +59,6 @@ public final class IndexHelper implements Agent {
         if (done > 0) {
             LinkingPriority.giveWay();
         }
-        forgetClosed();
         return done;
     }
 
@@ -77,7 +84,7 @@ public final class IndexHelper implements Agent {
     private void forgetClosed() {
         for (Iterator<VectorCollection> known = linking.keySet().iterator(); known.hasNext(); ) {
             VectorCollection collection = known.next();
-            if (!collections.contains(collection)) {
+            if (!Arrays.asList(seen).contains(collection)) {
                 GraphIndexer helper = linking.get(collection);
                 if (helper != null) {
                     helper.close();

@@ -12,6 +12,9 @@ import java.util.Arrays;
  * that one as from the node is not dropped for it, so that every copy has ways out. One thread, which is pinned.
  */
 final class EdgeSelection {
+    /** Ciura, "Best increments for the average case of Shellsort", 2001. */
+    private static final int[] GAPS = {701, 301, 132, 57, 23, 10, 4, 1};
+
     private final RowVectors rows;
     private final int strideBytes;
     private long ownAddress;
@@ -84,7 +87,7 @@ final class EdgeSelection {
     /** Chooses at most {@link NodeLayout#DEGREE} of the candidates. */
     @HotPath
     void select() {
-        Arrays.sort(order, 0, count);
+        sortByDistance();
         chosenCount = 0;
         for (int i = 0; i < count && chosenCount < NodeLayout.DEGREE; i++) {
             int candidate = (int) order[i];
@@ -95,6 +98,22 @@ final class EdgeSelection {
             }
         }
         diverseCount = chosenCount;
+    }
+
+    /** Shell's sort; that of the JDK makes small arrays from some dozen elements on. */
+    @HotPath
+    private void sortByDistance() {
+        for (int gap : GAPS) {
+            for (int i = gap; i < count; i++) {
+                long key = order[i];
+                int place = i;
+                while (place >= gap && order[place - gap] > key) {
+                    order[place] = order[place - gap];
+                    place -= gap;
+                }
+                order[place] = key;
+            }
+        }
     }
 
     /** Behind {@link #select}: has the nearest of those that were dropped take what places are left. */
