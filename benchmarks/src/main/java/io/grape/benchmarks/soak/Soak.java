@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 
 /** Three node processes under mixed load, sampled all the while, and judged by {@link Quantity}'s rule. */
 public final class Soak {
+    /** Between two checkpoints of a group, for each minute of the run: files of dropped collections stay until the next one. */
+    private static final int CHECKPOINT_ENTRIES_A_MINUTE = 100;
+
+    private static final int MOST_CHECKPOINT_ENTRIES = 2_000;
     private static final int NODES = 3;
     private static final int HEAP_MIB = 192;
     private static final List<Column> COLUMNS = List.of(
@@ -83,10 +87,13 @@ public final class Soak {
         progress.flush();
         try (LocalCluster cluster = LocalCluster.create(spec, false)) {
             for (int node = 1; node <= NODES; node++) {
-                // Checkpoints and compaction happen many times, so that what they leave behind would show.
+                // Checkpoints and compaction happen many times, in a short run too, so that what they leave behind
+                // would show.
+                int entries = Math.clamp(
+                        Math.round(settings.minutes() * CHECKPOINT_ENTRIES_A_MINUTE), 4, MOST_CHECKPOINT_ENTRIES);
                 Files.writeString(
                         home.resolve("node-" + node).resolve("node.yaml"),
-                        "checkpoint:\n  entries: 2000\n  trailing-entries: 500\n",
+                        "checkpoint:\n  entries: " + entries + "\n  trailing-entries: 500\n",
                         StandardOpenOption.APPEND);
             }
             cluster.startAll();
