@@ -75,7 +75,9 @@ final class Replicator {
     private boolean sendWindow(Progress peer, long nowNs, RaftOutput out) {
         SlowStart pace = peer.slowStart();
         if (!pace.isOver()) {
-            pace.look(state.log.lastIndex() + state.reads.currentRound(), nowNs);
+            // What is not sent yet is in the log for sure.
+            long written = pace.isUnderWay() ? payloadBytesFrom(Math.max(pace.seenIndex() + 1, peer.next())) : 0;
+            pace.look(state.log.lastIndex(), written, state.reads.currentRound(), nowNs);
         }
         boolean sent = false;
         while (peer.next() <= state.log.lastIndex() && pace.admits() && sendEntries(peer, nowNs, out)) {
@@ -85,6 +87,15 @@ final class Replicator {
             pace.end();
         }
         return sent;
+    }
+
+    @HotPath
+    private long payloadBytesFrom(long first) {
+        long bytes = 0;
+        for (long index = first; index <= state.log.lastIndex(); index++) {
+            bytes += state.log.payloadLengthAt(index);
+        }
+        return bytes;
     }
 
     /** One append at a time. The first carries entries, since it mostly succeeds; repeats carry none. */

@@ -54,6 +54,14 @@ class LearnerCatchUpTest {
         }
     }
 
+    private void readFor(int seconds) {
+        for (int read = 0; read < 2 * seconds; read++) {
+            assertThat(leader.group.readIndex(leader.nowNs, leader.nowNs, leader.out))
+                    .isTrue();
+            pass(500, 0);
+        }
+    }
+
     private void addLearnerBehind(int entries) {
         pass(50, 0);
         write(entries);
@@ -62,12 +70,12 @@ class LearnerCatchUpTest {
     }
 
     @Test
-    void besideWritesALearnerGetsAQuarterOfAMebibyteASecondAndThenTwiceAsMuch() {
+    void besideReadsALearnerGetsAQuarterOfAMebibyteASecondAndThenTwiceAsMuch() {
         addLearnerBehind(10_000);
-        pass(5_000, 1);
+        readFor(5);
         long first = held[LEARNER];
         assertThat(first).isBetween(5 * 256L, 5 * 256L + 100);
-        pass(5_000, 1);
+        readFor(5);
         assertThat(held[LEARNER] - first).isBetween(5 * 512L - 20, 5 * 512L + 20);
     }
 
@@ -90,11 +98,11 @@ class LearnerCatchUpTest {
     }
 
     @Test
-    void aLearnerOvertakesWritesThatAreFasterThanItBegan() {
-        addLearnerBehind(1_000);
-        pass(5_000, 4);
-        assertThat(leader.group.lastIndex() - held[LEARNER]).isGreaterThan(1_000);
-        pass(10_000, 4);
+    void aLearnerGainsFromTheBeginningOnWritesThatAreFasterThanItsRate() {
+        addLearnerBehind(10_000);
+        pass(1_000, 20);
+        assertThat(held[LEARNER]).isBetween(4 * 2_000L, 4 * 2_000L + 400);
+        pass(700, 20);
         assertThat(held[LEARNER]).isEqualTo(leader.group.lastIndex());
     }
 
@@ -103,16 +111,6 @@ class LearnerCatchUpTest {
         addLearnerBehind(10_000);
         pass(1_100, 0);
         assertThat(held[LEARNER]).isEqualTo(leader.group.lastIndex());
-    }
-
-    @Test
-    void linearizableReadsAreClientsToo() {
-        addLearnerBehind(10_000);
-        for (int read = 0; read < 4; read++) {
-            assertThat(leader.group.readIndex(read, leader.nowNs, leader.out)).isTrue();
-            pass(500, 0);
-        }
-        assertThat(held[LEARNER]).isLessThan(1_000);
     }
 
     @Test

@@ -1,19 +1,20 @@
 package io.grape.raft.core.progress;
 
 import io.grape.codecs.HotPath;
-import java.util.concurrent.TimeUnit;
 
 /**
  * How fast a learner is sent the log that it lacks while its group has clients: slowly at first, and twice as fast every few seconds, after the slow start
  * of TCP (RFC 5681, section 3.1).
  *
- * <p>Nobody waits for a learner, but the stream, the journal and the apply thread that take its entries are those of every group of its node. The rate rises
- * with the time alone, so it overtakes any load. It is over, for the term, once the learner was sent everything, the group has had no request for a second,
+ * <p>Nobody waits for a learner, but the stream, the journal and the apply thread that take its entries are those of every group of its node. What is written meanwhile
+ * comes on top of the rate, {@value #WRITTEN_FACTOR} times over, so a learner gains on any load from the beginning. It is over, for the term, once the learner was sent everything, the group has had no request for a second,
  * or the rate is no limit any more.
  *
  * <p>Thread: the group's pipeline. Allocates nothing.
  */
 public final class SlowStart {
+    private static final long NS_PER_S = 1_000_000_000;
+
     /** What may go at once; an append that is longer than what is left of it leaves a debt. */
     public static final int BURST_BYTES = 64 * 1024;
 
@@ -27,15 +28,16 @@ public final class SlowStart {
     public static final long FIRST_BYTES_PER_S = 256 * 1024;
 
     /** After which it is twice as high. */
-    public static final long DOUBLING_NS = TimeUnit.SECONDS.toNanos(5);
+    public static final long DOUBLING_NS = 5 * NS_PER_S;
 
     /** So many make it 64 MiB a second. */
     public static final int DOUBLINGS = 8;
 
-    /** A group without a write or a linearizable read for so long has no clients to spare. */
-    public static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
+    /** So many times what clients write may be sent besides. */
+    public static final int WRITTEN_FACTOR = 4;
 
-    private static final long NS_PER_S = TimeUnit.SECONDS.toNanos(1);
+    /** A group without a write or a linearizable read for so long has no clients to spare. */
+    public static final long QUIET_NS = NS_PER_S;
 
     private enum Phase {
         AHEAD,
@@ -47,7 +49,8 @@ public final class SlowStart {
     private long beganNs;
     private long filledNs;
     private long bytes;
-    private long seenRequests;
+    private long seenIndex;
+    private long seenReads;
     private long requestedNs;
 
     /** A term begins. */
@@ -58,20 +61,24 @@ public final class SlowStart {
     /**
      * Lets time pass; the first call begins it.
      *
-     * @param requests any number that changes when the group takes a write or a read
+     * @param lastIndex    of the leader's log
+     * @param writtenBytes payload of its entries behind {@link #seenIndex}
+     * @param reads        any number that changes when the group takes a read
      */
     @HotPath
-    public void look(long requests, long nowNs) {
+    public void look(long lastIndex, long writtenBytes, long reads, long nowNs) {
+        long written = phase == Phase.AHEAD ? 0 : cost(lastIndex - seenIndex, writtenBytes);
         if (phase == Phase.AHEAD) {
             phase = Phase.UNDER_WAY;
             beganNs = nowNs;
             filledNs = nowNs;
             requestedNs = nowNs;
             bytes = BURST_BYTES;
-        } else if (requests != seenRequests) {
+        } else if (written > 0 || reads != seenReads) {
             requestedNs = nowNs;
         }
-        seenRequests = requests;
+        seenIndex = lastIndex;
+        seenReads = reads;
         long doublings = (nowNs - beganNs) / DOUBLING_NS;
         if (doublings >= DOUBLINGS || nowNs - requestedNs >= QUIET_NS) {
             end();
@@ -83,6 +90,13 @@ public final class SlowStart {
             bytes = Math.min(BURST_BYTES, bytes + earned);
             filledNs = nowNs;
         }
+        bytes += WRITTEN_FACTOR * written;
+    }
+
+    /** Returns the leader's last index at the last look, while it is under way. */
+    @HotPath
+    public long seenIndex() {
+        return seenIndex;
     }
 
     /** Returns whether an append may go now. */
@@ -106,8 +120,8 @@ public final class SlowStart {
     }
 
     @HotPath
-    private static long cost(int entries, int payloadBytes) {
-        return (long) entries * ENTRY_BYTES + payloadBytes;
+    private static long cost(long entries, long payloadBytes) {
+        return entries * ENTRY_BYTES + payloadBytes;
     }
 
     /** Nothing is held back from now on. */
@@ -123,6 +137,7 @@ public final class SlowStart {
     }
 
     /** Returns whether entries are being held back. */
+    @HotPath
     public boolean isUnderWay() {
         return phase == Phase.UNDER_WAY;
     }
