@@ -75,9 +75,7 @@ class TailPacingTest {
     void aLongTailThatIsSearchedLetsHalfAsManyPointsInAsAreLinked(@TempDir Path directory) {
         int dimension = 16;
         int rows = 3_000;
-        try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
-                IndexConfig.of(dimension))) {
+        try (VectorCollection points = open(directory, dimension)) {
             fill(points, dimension, 0, rows);
             // A tail is long here from half a thousand rows on.
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 16 * 1024).newGate();
@@ -115,9 +113,7 @@ class TailPacingTest {
     @Test
     void besideSearchesBatchesAreLetInOneAfterTheOther(@TempDir Path directory) {
         int dimension = 16;
-        try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
-                IndexConfig.of(dimension))) {
+        try (VectorCollection points = open(directory, dimension)) {
             fill(points, dimension, 0, 2_500);
             assertThat(points.buildWork(4)).isPositive();
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
@@ -148,9 +144,7 @@ class TailPacingTest {
     @Test
     void aCollectionWithoutAGraphTakesTheNextBatchAsSoonAsItHasTheOneBefore(@TempDir Path directory) {
         int dimension = 16;
-        try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
-                IndexConfig.of(dimension))) {
+        try (VectorCollection points = open(directory, dimension)) {
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
             passTheBeginningOfBulkWrites();
             searches++;
@@ -166,9 +160,7 @@ class TailPacingTest {
     @Test
     void besideSearchesBulkWritesBeginWithAThousandPointsASecondAndDouble(@TempDir Path directory) {
         int dimension = 16;
-        try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
-                IndexConfig.of(dimension))) {
+        try (VectorCollection points = open(directory, dimension)) {
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
             pass(2_000, 0);
             searches++;
@@ -196,6 +188,12 @@ class TailPacingTest {
 
     private void passTheBeginningOfBulkWrites() {
         pass(30_000, 1_500_000_000L);
+    }
+
+    private static VectorCollection open(Path directory, int dimension) {
+        return VectorCollection.open(
+                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 1L << 30),
+                IndexConfig.of(dimension));
     }
 
     private static void link(VectorCollection points, int rows) {
