@@ -1,9 +1,9 @@
 package io.grape.node;
 
+import io.grape.node.upkeep.ThreadTimes;
 import io.grape.vectors.priority.ScheduledThread;
 import io.grape.vectors.priority.ScheduledThread.Times;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -91,8 +91,7 @@ final class CompilerShare implements Agent {
     private long firstRanNs() {
         long sumNs = 0;
         for (String role : FIRST_ROLES) {
-            Thread thread = threads.apply(role);
-            sumNs += thread == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
+            sumNs += ThreadTimes.cpuNs(threads.apply(role));
         }
         return sumNs;
     }

@@ -2,16 +2,12 @@ package io.grape.node.upkeep;
 
 import io.grape.node.digest.RowCensus;
 import io.grape.shards.load.ShardLoad;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Samples the loads of all groups, with the CPU time of the threads that work for them. Thread: the upkeep agent's. */
 final class LoadSampler {
-    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-
     private final List<GroupLoads> groups;
     private final List<RowCensus> censuses;
     private final ShardLoad[] nothing;
@@ -51,8 +47,8 @@ final class LoadSampler {
 
     void sample(long nowNs) {
         Workers now = workers.get();
-        long readNs = cpuNs(now.reads());
-        long writeNs = cpuNs(now.applies());
+        long readNs = ThreadTimes.cpuNs(now.reads());
+        long writeNs = ThreadTimes.cpuNs(now.applies());
         groups.forEach(GroupLoads::count);
         double readWork = groups.stream().mapToDouble(GroupLoads::readWork).sum();
         double writeWork = groups.stream().mapToDouble(GroupLoads::writeWork).sum();
@@ -65,13 +61,6 @@ final class LoadSampler {
             group.sample(readNsAWork, writeNsAWork, nowNs);
         }
         loads = collect();
-    }
-
-    private static long cpuNs(@Nullable Thread thread) {
-        if (thread == null || !THREADS.isThreadCpuTimeSupported()) {
-            return 0;
-        }
-        return Math.max(0, THREADS.getThreadCpuTime(thread.threadId()));
     }
 
     private ShardLoad[] collect() {
