@@ -31,15 +31,16 @@ final class Drivers {
 
     /** Ours, built by one thread and by two, and those of the peers that are there. */
     List<Contender> find(List<String> peers) throws IOException {
+        List<String> flags = flagsOfANode();
         List<Contender> contenders = new ArrayList<>();
-        contenders.add(new Contender("grape", Contender.OURS, 1, java(Contender.OURS)));
-        contenders.add(new Contender("grape, built by 2", Contender.OURS, 2, java(Contender.OURS)));
+        contenders.add(new Contender("grape", Contender.OURS, 1, java(Contender.OURS, flags)));
+        contenders.add(new Contender("grape, built by 2", Contender.OURS, 2, java(Contender.OURS, flags)));
         for (String peer : peers) {
             if (peer.isBlank()) {
                 continue;
             }
             List<String> driver = switch (peer) {
-                case "lucene", "jvector" -> java(peer);
+                case "lucene", "jvector" -> java(peer, List.of());
                 case "hnswlib" -> hnswlib();
                 case "usearch" -> usearch();
                 default -> throw new IllegalArgumentException(peer + " is none of " + PEERS);
@@ -51,8 +52,21 @@ final class Drivers {
         return contenders;
     }
 
-    /** This JVM's flags, but a heap and a collector of their own, the same for ours and the peers on the JVM. */
-    private static List<String> java(String name) {
+    /** What a node tells its compilers and this JVM does not, for the sake of the peers (decision 86). */
+    private List<String> flagsOfANode() throws IOException {
+        Path file = home.resolve("bin").resolve("jvm-flags");
+        if (!Files.exists(file)) {
+            // Not started by the launcher, which is what leaves them out.
+            return List.of();
+        }
+        List<String> inherited = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        return Files.readAllLines(file).stream()
+                .filter(flag -> flag.startsWith("-XX:") && !inherited.contains(flag))
+                .toList();
+    }
+
+    /** This JVM's flags and some more, but a heap and a collector of their own, the same for ours and the peers on the JVM. */
+    private static List<String> java(String name, List<String> more) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -60,6 +74,7 @@ final class Drivers {
                 command.add(flag);
             }
         }
+        command.addAll(more);
         command.addAll(List.of("-Xms1g", "-Xmx" + HEAP_GIB + "g", "-XX:+UseParallelGC", "-XX:ParallelGCThreads=1"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), ContenderMain.class.getName(), name));
         return command;
