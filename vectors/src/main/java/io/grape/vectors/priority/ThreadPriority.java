@@ -64,7 +64,7 @@ public final class ThreadPriority {
     }
 
     /**
-     * Makes daemon threads for work that nobody waits for. Any other new thread has the value of the one that starts it, which for an executor is
+     * Makes daemon threads for work that nobody waits for. Any other new thread has the value and the {@link TimeSlice} of the one that starts it, which for an executor is
      * whichever gives it work: often one that goes first.
      */
     public static ThreadFactory ordinary(String name) {
@@ -74,10 +74,11 @@ public final class ThreadPriority {
         });
     }
 
-    /** Gives the calling thread the value of its process. */
+    /** Gives the calling thread the value of its process, and the usual slice. */
     public static void reset() {
         if (isOfThreads()) {
             set(CALLER, 0);
+            TimeSlice.reset();
         }
     }
 
@@ -178,7 +179,7 @@ public final class ThreadPriority {
         }
     }
 
-    private static boolean isOfThreads() {
+    static boolean isOfThreads() {
         return System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("linux");
     }
 
