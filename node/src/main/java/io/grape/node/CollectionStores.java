@@ -81,8 +81,8 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                 1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary("grape-background"));
         // The thread ends with its work.
         background.allowCoreThreadTimeOut(true);
-        // Its work is the apply thread's, done earlier, and it inherits that thread's priority and slice: it holds the
-        // lock of a file that the other needs too. Once it is closed, writers help themselves.
+        // Its work is the apply thread's, done earlier, and it inherits that thread's priority. Once it is closed,
+        // writers help themselves.
         this.pages = new ThreadPoolExecutor(
                 0,
                 1,

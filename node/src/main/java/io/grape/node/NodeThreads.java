@@ -8,7 +8,6 @@ import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.WakeableIdle;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.priority.ThreadPriority;
-import io.grape.vectors.priority.TimeSlice;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -181,10 +180,6 @@ final class NodeThreads {
         Runnable first = () -> {
             if (!ThreadPriority.add(agent instanceof Searching ? SEARCHING_COLD : FIRST)) {
                 LOG.info("thread={} has no higher priority than others: docs/operations.md says how to allow it", name);
-            }
-            // Searches took longer with it (decision 72).
-            if (!(agent instanceof Searching) && !TimeSlice.shorten()) {
-                LOG.debug("thread={} has the usual time slice", name);
             }
             work.run();
         };

@@ -64,7 +64,7 @@ public final class ThreadPriority {
     }
 
     /**
-     * Makes daemon threads for work that nobody waits for. Any other new thread has the value and the {@link TimeSlice} of the one that starts it, which for an executor is
+     * Makes daemon threads for work that nobody waits for. Any other new thread has the value of the one that starts it, which for an executor is
      * whichever gives it work: often one that goes first.
      */
     public static ThreadFactory ordinary(String name) {
@@ -74,11 +74,10 @@ public final class ThreadPriority {
         });
     }
 
-    /** Gives the calling thread the value of its process, and the usual slice. */
+    /** Gives the calling thread the value of its process. */
     public static void reset() {
         if (isOfThreads()) {
             set(CALLER, 0);
-            TimeSlice.reset();
         }
     }
 
@@ -179,7 +178,7 @@ public final class ThreadPriority {
         }
     }
 
-    static boolean isOfThreads() {
+    private static boolean isOfThreads() {
         return System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("linux");
     }
 
