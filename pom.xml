@@ -201,6 +201,8 @@
                                 <compilerArgs combine.self="override">
                                     <arg>-Xlint:all,-processing,-path,-incubating,-requires-automatic,-classfile,-options,-path</arg>
                                     <arg>--add-modules=jdk.incubator.vector</arg>
+                                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                                    <arg>-J-XX:+UseSerialGC</arg>
                                 </compilerArgs>
                                 <annotationProcessorPaths combine.self="override"/>
                             </configuration>

@@ -20,7 +20,7 @@ import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +50,6 @@ public final class PointStore implements AutoCloseable {
     /** Longest payload of a point. */
     public static final int MAX_PAYLOAD_BYTES = 1 << 16;
 
-    private static final long CLOSE_POLL_NS = 50_000;
-
     private final PointStoreConfig config;
     private final VectorShape shape;
     private final DirectoryLock lock;
@@ -69,7 +67,6 @@ public final class PointStore implements AutoCloseable {
     private volatile long live;
     private volatile long stateHash;
     private volatile boolean closed;
-    private boolean discarded;
     private long sequence;
     private long checkpointPosition;
 
@@ -385,27 +382,34 @@ public final class PointStore implements AutoCloseable {
     /** Unmaps the files once every running search has ended; later searches are refused. Writer only; does not force. */
     @Override
     public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        pins.retire(this::closeFiles);
-        while (pins.hasRetired()) {
-            if (pins.reclaim() == 0) {
-                LockSupport.parkNanos(CLOSE_POLL_NS);
-            }
-        }
+        // The voucher names the sequence: an opening at any other rebuilds the map.
+        shut(idMap -> idMapOpener.closeAndVouch(idMap, sequence)).run();
     }
 
     /** As {@link #close}, of files that are about to go: what would spare their next opening some time is not written. Writer only. */
     public void discard() {
-        discarded = true;
-        close();
+        beginDiscard().run();
     }
 
-    private void closeFiles() {
-        // The voucher names the sequence: an opening at any other rebuilds the map.
-        ids.close(discarded ? IdMap::close : idMap -> idMapOpener.closeAndVouch(idMap, sequence));
+    /**
+     * Refuses all use from now on, and returns the rest of {@link #discard}, which waits for running searches and for the builder: to be run
+     * once, by any thread, before the files are deleted. Writer only; fast.
+     */
+    public Runnable beginDiscard() {
+        return shut(IdMap::close);
+    }
+
+    private Runnable shut(Consumer<IdMap> closingIds) {
+        if (!closed) {
+            closed = true;
+            pins.retire(() -> closeFiles(closingIds));
+            return pins::reclaimAll;
+        }
+        return () -> {};
+    }
+
+    private void closeFiles(Consumer<IdMap> closingIds) {
+        ids.close(closingIds);
         if (graph != null) {
             graph.graph().close();
         }

@@ -3,8 +3,10 @@ package io.grape.vectors;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.segment.ReaderPins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,6 +147,24 @@ class IdMapGrowthTest {
         try (PointStore again = PointStore.open(config)) {
             check(again, Map.of(1L, 1L));
         }
+    }
+
+    /** The reader stands for a builder in the middle of a checkpoint of its graph, which the writer must not wait for. */
+    @Test
+    @Timeout(60)
+    void whatIsLeftOfADiscardWaitsForReadersInPlaceOfTheWriter() throws InterruptedException {
+        PointStoreConfig config = config(directory, 2, Metric.DOT);
+        PointStore store = PointStore.open(config);
+        ReaderPins.Pin reader = store.pins().newPin();
+        store.enter(reader);
+        Thread closer = Thread.ofPlatform().daemon().start(store.beginDiscard());
+        while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+        }
+        assertThatThrownBy(() -> PointStore.open(config)).hasMessageContaining("in use");
+        reader.leave();
+        closer.join();
+        PointStore.open(config).close();
     }
 
     /** The disk may be full when a store is closed, and be so until it is. */

@@ -96,7 +96,12 @@ public final class GroupCheckpoints implements AutoCloseable {
         recovered = recovery.recover(
                 setup.machine(), setup.log(), settings.hasPeers() ? index -> beginAnew(setup, index) : null);
         verification = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
-        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, settings.clock());
+        renewals = new StoreRenewals(
+                setup.machine(),
+                setup.opener(),
+                directory,
+                settings.clock(),
+                settings.shared().writers());
         checkpointer = new Checkpointer(
                 new CheckpointWriter(directory, verification, settings.steps()),
                 renewals::directories,

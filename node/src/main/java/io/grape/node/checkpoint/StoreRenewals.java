@@ -6,9 +6,12 @@ import io.grape.node.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.StoreRenewal;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.priority.AwaitedTask;
 import io.grape.vectors.segment.StoreManifest;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives back the room of replaced and deleted points. Where two of three rows of a collection are dead, what lives is copied into a store
  * beside it ({@link StoreRenewal}), a few rows between two batches of entries ({@link CopyPace}), and searched through a graph of its own by the time that it takes
- * the place of the first. The files of the first go with the next checkpoint.
+ * the place of the first. Another thread closes the first, because that waits for its searches and for the builder of its graph; its files go with
+ * the checkpoint after that.
  *
  * <p>Each replica does so when it gets to it: stores of the same points hash alike, and answer alike but for what a graph leaves out. A process that
  * dies meanwhile begins again, because no checkpoint names the second store. One store of a group at a time.
@@ -44,14 +48,22 @@ final class StoreRenewals {
     private final StoreOpener opener;
     private final CheckpointDirectory directory;
     private final NanoClock clock;
+    private final Executor closer;
     private @Nullable Renewal going;
     private long nextNs;
     private volatile @Nullable String making;
+    /** Directory of a replaced store that is not closed yet: the builder of its graph may still make files there. */
+    private volatile @Nullable String leaving;
+
+    private @Nullable AwaitedTask<Boolean> closing;
 
     private record Renewal(
             int collectionId, MappedStore from, MappedStore into, StoreRenewal copy, CopyPace pace, long beganNs) {}
 
-    StoreRenewals(StateMachine machine, StoreOpener opener, CheckpointDirectory directory, NanoClock clock) {
+    /** @param closer closes stores that were replaced */
+    StoreRenewals(
+            StateMachine machine, StoreOpener opener, CheckpointDirectory directory, NanoClock clock, Executor closer) {
+        this.closer = closer;
         this.machine = machine;
         this.opener = opener;
         this.directory = directory;
@@ -69,25 +81,42 @@ final class StoreRenewals {
         }
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped) {
-                names.add(mapped.points().directory().getFileName().toString());
+                names.add(directoryName(mapped));
             }
         }
+        // Last: a store is named here before it leaves the catalog.
+        String left = leaving;
+        if (left != null) {
+            names.add(left);
+        }
         return names;
+    }
+
+    private static String directoryName(MappedStore store) {
+        return store.points().directory().getFileName().toString();
     }
 
     /**
      * Does a little of what is due, between two entries.
      *
-     * @param renewed told when a store has taken the place of another
+     * @param renewed told when a store has taken the place of another, and that one is closed
      */
     int doWork(Runnable renewed) {
+        if (closing != null) {
+            if (!closing.isDone()) {
+                return 0;
+            }
+            awaitClosing();
+            renewed.run();
+            return 1;
+        }
         long nowNs = clock.nanoTime();
         Renewal current = going;
         if (current == null && nowNs - nextNs < 0) {
             return 0;
         }
         try {
-            return current == null ? begin(nowNs) : goOn(current, nowNs, renewed);
+            return current == null ? begin(nowNs) : goOn(current, nowNs);
         } catch (VectorsException ex) {
             LOG.warn("the room of dead rows is not given back now text=\"{}\"", ex.getMessage());
             giveUp();
@@ -132,7 +161,7 @@ final class StoreRenewals {
                 points.size());
     }
 
-    private int goOn(Renewal current, long nowNs, Runnable renewed) {
+    private int goOn(Renewal current, long nowNs) {
         Collection collection = machine.catalog().byId(current.collectionId());
         if (collection == null || !collection.store().equals(current.from())) {
             giveUp();
@@ -156,10 +185,7 @@ final class StoreRenewals {
         }
         current.copy().finish();
         current.from().copiedBy(null);
-        machine.renew(collection, current.into());
-        going = null;
-        making = null;
-        renewed.run();
+        changeOver(collection, current);
         LOG.info(
                 "room of dead rows is given back with the next checkpoint collection={} rows={} ms={}",
                 current.collectionId(),
@@ -168,8 +194,39 @@ final class StoreRenewals {
         return 1;
     }
 
-    /** Gives up what is half done; its files go with the next checkpoint. */
+    private void changeOver(Collection collection, Renewal done) {
+        leaving = directoryName(done.from());
+        machine.renew(collection, done.into());
+        going = null;
+        making = null;
+        Runnable rest = done.from().beginDiscard();
+        closing = new AwaitedTask<>(() -> {
+            rest.run();
+            return true;
+        });
+        closer.execute(closing);
+    }
+
+    private void awaitClosing() {
+        if (closing == null) {
+            return;
+        }
+        try {
+            closing.join();
+        } catch (CompletionException ex) {
+            if (!(ex.getCause() instanceof VectorsException known)) {
+                throw ex;
+            }
+            LOG.warn("a replaced store is not closed directory={} text=\"{}\"", leaving, known.getMessage());
+        } finally {
+            closing = null;
+            leaving = null;
+        }
+    }
+
+    /** Gives up what is half done, and waits until a replaced store is closed; their files go with the next checkpoint. */
     void giveUp() {
+        awaitClosing();
         Renewal current = going;
         going = null;
         if (current != null) {

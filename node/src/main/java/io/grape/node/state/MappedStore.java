@@ -184,8 +184,13 @@ public final class MappedStore implements CollectionStore {
 
     @Override
     public void discard() {
+        beginDiscard().run();
+    }
+
+    /** See {@link PointStore#beginDiscard}. Writer only. */
+    public Runnable beginDiscard() {
         budget.remove(store);
-        store.discard();
+        return store.beginDiscard();
     }
 
     @Override

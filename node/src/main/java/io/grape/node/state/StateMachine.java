@@ -353,11 +353,10 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         writes.finish(window, 1);
     }
 
-    /** Has a store that holds the same points take the place of a collection's, which is closed. Thread: the apply agent's, between entries. */
+    /** Has a store that holds the same points take the place of a collection's, which the caller closes. Thread: the apply agent's, between entries. */
     public void renew(Collection collection, CollectionStore store) {
         catalog = catalog.with(CollectionShape.of(collection).on(store));
         expected.forget(collection.id());
-        collection.store().discard();
     }
 
     private void remove(Collection collection) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Epoch-based reclamation (K. Fraser, "Practical lock-freedom", 2004, section 5.2.3): a resource is closed only when
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ReaderPins {
     private static final long IDLE = Long.MAX_VALUE;
+    private static final long POLL_NS = 50_000;
 
     private final AtomicLong epoch = new AtomicLong(1);
     private final CopyOnWriteArrayList<Pin> pins = new CopyOnWriteArrayList<>();
@@ -71,6 +73,15 @@ public final class ReaderPins {
         }
         free.forEach(resource -> resource.close().run());
         return free.size();
+    }
+
+    /** Closes all that is retired, and waits for the readers that hold it. The writer's, or of a thread that it has left the store to. */
+    public void reclaimAll() {
+        while (hasRetired()) {
+            if (reclaim() == 0) {
+                LockSupport.parkNanos(POLL_NS);
+            }
+        }
     }
 
     /** Whether something waits to be closed. */
