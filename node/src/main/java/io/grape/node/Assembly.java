@@ -182,7 +182,7 @@ final class Assembly {
         ConsensusAgent consensus = new ConsensusAgent(
                 table, journal, inbound, durablePosition(journal, force), ports, PipelineConfig.defaults());
         boolean isNew = journal.group(HostedGroups.METADATA).lastIndex() == 0;
-        consensus.placement().takeGroupsOnce(() -> isNew || stores.areWarm());
+        consensus.placement().takeGroupsOnce(isNew ? () -> true : stores.expectSearches());
         HostedGroups groups = hosted(parts, table);
         SessionManager sessions = new SessionManager(
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());

@@ -30,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,9 +124,10 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
         background.execute(unlessClosing(last));
     }
 
-    /** Returns whether collections that were here at the start are searched as fast as they will be. Any thread. */
-    boolean areWarm() {
-        return builder.hasCaughtUp();
+    /** Has the collections made ready for searches before any comes; returns what tells any thread whether they are. */
+    BooleanSupplier expectSearches() {
+        builder.expectSearches();
+        return builder::isReadyForSearches;
     }
 
     private Runnable unlessClosing(Runnable work) {

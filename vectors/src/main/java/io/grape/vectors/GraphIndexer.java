@@ -21,6 +21,9 @@ public final class GraphIndexer implements AutoCloseable {
     /** Rows that are coded at most before some are linked: more than can arrive meanwhile. */
     private static final int CODED_ROWS = 1 << 10;
 
+    /** So many rows are compared in less time than the graph is searched in; after so many links its search is compiled. */
+    private static final int FEW_ROWS = 1 << 10;
+
     private final PointStore store;
     private final StoreGraph searched;
     private final VectorGraph graph;
@@ -75,12 +78,12 @@ public final class GraphIndexer implements AutoCloseable {
     public int buildWork(int limit) {
         store.enter(pin);
         try {
+            if (sweep != null) {
+                searched.tail().work(graph.indexedAcquire(), CODED_ROWS);
+            }
             int done = rehearse();
             if (done > 0) {
                 return done;
-            }
-            if (sweep != null) {
-                searched.tail().work(graph.indexedAcquire(), CODED_ROWS);
             }
             while (done < limit) {
                 if (linker.linkNext()) {
@@ -149,6 +152,24 @@ public final class GraphIndexer implements AutoCloseable {
     public long backlog() {
         return Math.max(0, store.rows().rowCount() - graph.indexedAcquire())
                 + graph.lostAcquire().count();
+    }
+
+    /** Has a long tail coded although nobody has searched yet. Any thread. */
+    public void expectSearches() {
+        searched.tail().searched();
+    }
+
+    /**
+     * Returns whether a search would be about as fast as later ones: it has been practised, the graph's pages were read, and it compares few
+     * rows one by one. Many may still wait to be linked, if they have codes. The thread that builds; not for a helper.
+     */
+    public boolean isReadyForSearches() {
+        if ((sweep != null && sweep.isOpening()) || (rehearsal != null && !rehearsal.isDone())) {
+            return false;
+        }
+        int linked = graph.indexedAcquire();
+        int coded = linked < FEW_ROWS ? 0 : searched.tail().coveredEnd(linked) - linked;
+        return backlog() - coded <= FEW_ROWS;
     }
 
     /** Returns whether a long tail was searched since this was asked last. The thread that builds. */

@@ -47,6 +47,10 @@ final class GraphRehearsal implements AutoCloseable {
         return done - before;
     }
 
+    boolean isDone() {
+        return done == SEARCHES;
+    }
+
     @Override
     public void close() {
         searcher.close();

@@ -1,5 +1,6 @@
 package io.grape.vectors.collection;
 
+import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.Arrays;
@@ -16,8 +17,6 @@ public final class IndexBuilder implements Agent {
     /** Nodes that are looked at in a turn when no row waits: each takes some microseconds, where to link a row takes a quarter of a millisecond. */
     private static final int NODES_A_TURN = 4;
 
-    private static final long SHORT_TAIL_ROWS = 1_024;
-
     private final LinkingPace pace;
 
     /** Replaced, never changed. The iterator of a list would be garbage in every turn for as long as the second compiler has not seen to it. */
@@ -26,7 +25,8 @@ public final class IndexBuilder implements Agent {
 
     private volatile boolean held;
     private volatile boolean hasHelpers;
-    private volatile boolean hasCaughtUp;
+    private volatile boolean expectsSearches;
+    private volatile boolean isReady;
     private boolean isToStepAside;
 
     /** Links whatever arrives at once. */
@@ -49,12 +49,14 @@ public final class IndexBuilder implements Agent {
         held = false;
     }
 
-    /**
-     * Returns whether hardly a row waits, and there was a turn with nothing to do since more of them did. Until then searches of collections
-     * that were opened or filled just now are slower: code is not compiled, files are not mapped, and tails are long.
-     */
-    public boolean hasCaughtUp() {
-        return hasCaughtUp;
+    /** Has long tails coded from now on, also those that nobody has searched yet. Any thread. */
+    public void expectSearches() {
+        expectsSearches = true;
+    }
+
+    /** Returns whether every collection was {@linkplain GraphIndexer#isReadyForSearches ready for searches} in the last turn. Any thread. */
+    public boolean isReadyForSearches() {
+        return isReady;
     }
 
     /** Takes over the linking of a collection, until it is closed. */
@@ -96,16 +98,17 @@ public final class IndexBuilder implements Agent {
             LinkingPriority.lower();
         }
         int done = 0;
+        boolean areReady = true;
         for (VectorCollection collection : collections) {
             try {
                 done += turn(collection);
+                areReady = areReady && collection.isReadyForSearches();
             } catch (VectorsException e) {
                 forgetIfClosed(collection, e);
             }
         }
-        boolean isCaughtUp = (done == 0 || hasCaughtUp) && areTailsShort();
-        if (isCaughtUp != hasCaughtUp) {
-            hasCaughtUp = isCaughtUp;
+        if (areReady != isReady) {
+            isReady = areReady;
         }
         if (done > 0) {
             LinkingPriority.giveWay();
@@ -120,17 +123,11 @@ public final class IndexBuilder implements Agent {
         if (collection.tailRows() == 0) {
             return collection.buildWork(NODES_A_TURN);
         }
+        if (expectsSearches) {
+            collection.expectSearches();
+        }
         // Whoever asks for helpers has cores to spare.
         return hasHelpers ? collection.buildWork(1) : collection.linkUnlessFlooded(SystemNanoClock.INSTANCE);
-    }
-
-    private boolean areTailsShort() {
-        for (VectorCollection collection : collections) {
-            if (collection.tailRows() > SHORT_TAIL_ROWS) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private void forgetIfClosed(VectorCollection collection, VectorsException e) {

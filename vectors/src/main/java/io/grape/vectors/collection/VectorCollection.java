@@ -183,6 +183,20 @@ public final class VectorCollection implements AutoCloseable {
         return tailRows() * DistanceKernel.strideBytes(store.shape().dimension());
     }
 
+    /** See {@link GraphIndexer#expectSearches}; nothing while there is no graph. */
+    void expectSearches() {
+        GraphIndexer linking = indexer;
+        if (linking != null) {
+            linking.expectSearches();
+        }
+    }
+
+    /** See {@link GraphIndexer#isReadyForSearches}; true where no graph grows. Builder only. */
+    boolean isReadyForSearches() {
+        GraphIndexer linking = indexer;
+        return linking == null || state != IndexState.BUILDING || linking.isReadyForSearches();
+    }
+
     /** Whether linking may go on; a collection that has no graph yet waits for nothing. */
     boolean mayLink(LinkingPace pace) {
         return state != IndexState.BUILDING || pace.mayLink(tailBytes(), config.maxTailBytes());

@@ -86,6 +86,11 @@ public final class GraphSweep {
         return cursor == 0 ? limit : Math.max(1, cursor - from);
     }
 
+    /** Returns whether pages of a graph that was opened have yet to be read and checked. */
+    public boolean isOpening() {
+        return !graph.isCounted();
+    }
+
     /**
      * Goes on to the next mark if this one is reached and no sweep is due.
      *

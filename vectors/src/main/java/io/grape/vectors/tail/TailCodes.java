@@ -139,8 +139,13 @@ public final class TailCodes {
     }
 
     /** Somebody is going to search. Who does by inner products compares every row: these codes tell distances. */
-    void searched() {
+    public void searched() {
         isSearched = !rows.areInverted();
+    }
+
+    /** Returns the row behind the last one that a search need not compare, given those that are linked. Any thread. */
+    public int coveredEnd(int linked) {
+        return Math.max(linked, windowAcquire().endAcquire());
     }
 
     /** A search reads the codes. */
