@@ -2,6 +2,7 @@ package io.grape.node;
 
 import io.grape.codecs.HotPath;
 import io.grape.node.query.QueryAgent;
+import io.grape.node.upkeep.ThreadTimes;
 import io.grape.raft.pipeline.GroupTable;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.driver.IdleMode;
@@ -60,9 +61,6 @@ final class NodeThreads {
      * cores, and each would have the same share.
      */
     static final int FIRST = -10;
-
-    /** The same for the thread that searches, while it may run what is not compiled yet and must leave the compilers some of the cores. */
-    private static final int SEARCHING_COLD = -5;
 
     private static final int MOST_STOP_MS = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
@@ -176,9 +174,9 @@ final class NodeThreads {
     }
 
     /** Makes the thread of an agent. Those that are woken are the ones that clients wait for: they go first where the system allows it. */
-    static Thread thread(String name, Agent agent, Runnable work, IdleStrategy idle) {
+    static Thread thread(String name, Runnable work, IdleStrategy idle) {
         Runnable first = () -> {
-            if (!ThreadPriority.add(agent instanceof Searching ? SEARCHING_COLD : FIRST)) {
+            if (!ThreadPriority.add(FIRST)) {
                 LOG.info("thread={} has no higher priority than others: docs/operations.md says how to allow it", name);
             }
             work.run();
@@ -188,22 +186,27 @@ final class NodeThreads {
         return thread;
     }
 
-    /** Answers reads, and has its thread go first as soon as the kernels are compiled. */
+    /** Answers reads, with the {@linkplain SearchPriority priority} that suits how many there are. */
     static final class Searching implements Agent {
         private final QueryAgent query;
-        private boolean isFirst;
+        private final SearchPriority priority = new SearchPriority(
+                () -> ThreadTimes.cpuNs(Thread.currentThread()),
+                VectorsWarmup::areKernelsReady,
+                ThreadPriority::setOwn);
 
         Searching(QueryAgent query) {
             this.query = query;
         }
 
         @Override
+        public void onStart() {
+            priority.onStart(System.nanoTime());
+        }
+
+        @Override
         @HotPath
         public int doWork() {
-            if (!isFirst && VectorsWarmup.areKernelsReady()) {
-                isFirst = true;
-                ThreadPriority.add(FIRST - SEARCHING_COLD);
-            }
+            priority.onTurn(System.nanoTime());
             return query.doWork();
         }
 

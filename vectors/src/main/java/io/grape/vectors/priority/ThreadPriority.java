@@ -76,9 +76,12 @@ public final class ThreadPriority {
 
     /** Gives the calling thread the value of its process. */
     public static void reset() {
-        if (isOfThreads()) {
-            set(CALLER, 0);
-        }
+        setOwn(0);
+    }
+
+    /** Gives the calling thread the value of its process and so many steps; returns whether it has that now. */
+    public static boolean setOwn(int steps) {
+        return isOfThreads() && set(CALLER, steps);
     }
 
     /**
