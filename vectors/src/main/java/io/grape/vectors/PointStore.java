@@ -386,14 +386,9 @@ public final class PointStore implements AutoCloseable {
         shut(idMap -> idMapOpener.closeAndVouch(idMap, sequence)).run();
     }
 
-    /** As {@link #close}, of files that are about to go: what would spare their next opening some time is not written. Writer only. */
-    public void discard() {
-        beginDiscard().run();
-    }
-
     /**
-     * Refuses all use from now on, and returns the rest of {@link #discard}, which waits for running searches and for the builder: to be run
-     * once, by any thread, before the files are deleted. Writer only; fast.
+     * As {@link #close}, of files that are about to go: what would spare their next opening some time is not written. Refuses all use at once, and
+     * returns the rest, which waits for running searches and for the builder: to be run once, by any thread, before the files are deleted. Writer only.
      */
     public Runnable beginDiscard() {
         return shut(IdMap::close);

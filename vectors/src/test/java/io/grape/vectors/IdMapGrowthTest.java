@@ -142,7 +142,7 @@ class IdMapGrowthTest {
         PointStore store = PointStore.open(config);
         put(store, 1, 1, 1, 1);
         store.checkpoint(1);
-        store.discard();
+        store.beginDiscard().run();
         assertThat(directory.resolve("ids.clean")).doesNotExist();
         try (PointStore again = PointStore.open(config)) {
             check(again, Map.of(1L, 1L));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class VectorCollectionTest {
-    private static final int DIMENSION = 8;
+    static final int DIMENSION = 8;
     private static final int ROW_BYTES = 64;
 
     @TempDir
@@ -351,7 +351,7 @@ class VectorCollectionTest {
         return new IndexConfig(true, minRows, (long) tailRows * ROW_BYTES, new GraphConfig(dimension, 256, 40, 16, 1));
     }
 
-    private static void fill(VectorCollection collection, int from, int to) {
+    static void fill(VectorCollection collection, int from, int to) {
         for (int id = from; id < to; id++) {
             collection.add(0, id, 1, buffer(vector(id)), 0, NO_PAYLOAD, 0, 0);
         }
@@ -365,94 +365,13 @@ class VectorCollectionTest {
         return buffer(vector(-1));
     }
 
-    private static void drain(VectorCollection collection) {
+    static void drain(VectorCollection collection) {
         while (collection.buildWork(100) > 0) {
             assertThat(collection.tailRows()).isNotNegative();
         }
     }
 
-    @Test
-    void searchesAreReadyWhileHardlyARowWaits() {
-        IndexBuilder builder = new IndexBuilder();
-        assertThat(builder.isReadyForSearches()).as("it has not looked yet").isFalse();
-        try (VectorCollection collection = open(100, 10_000)) {
-            builder.add(collection);
-            builder.doWork();
-            assertThat(builder.isReadyForSearches()).isTrue();
-
-            fill(collection, 0, 2_000);
-            builder.doWork();
-            assertThat(builder.isReadyForSearches()).as("2,000 rows wait").isFalse();
-            drain(builder);
-            assertThat(builder.isReadyForSearches()).isTrue();
-
-            fill(collection, 2_000, 2_100);
-            builder.doWork();
-            assertThat(builder.isReadyForSearches()).as("a few rows wait").isTrue();
-        }
-    }
-
-    /** A busy node may never get to the end of its tails, and would leave all searches to the others. */
-    @Test
-    void aLongTailIsReadyForSearchesOnceItHasCodes() {
-        IndexBuilder builder = new IndexBuilder();
-        try (VectorCollection collection = open(100, 100_000)) {
-            builder.add(collection);
-            fill(collection, 0, 8_000);
-            turn(builder, 2_000);
-            assertThat(builder.isReadyForSearches())
-                    .as("nobody has asked for codes")
-                    .isFalse();
-
-            builder.expectSearches();
-            turn(builder, 100);
-            assertThat(builder.isReadyForSearches()).isTrue();
-            assertThat(collection.tailRows()).isGreaterThan(5_000);
-        }
-    }
-
-    @Test
-    void codesDoNotMakeUpForASearchThatWasNeverPractised() {
-        IndexBuilder builder = new IndexBuilder();
-        builder.expectSearches();
-        try (VectorCollection collection = open(100, 100_000)) {
-            builder.add(collection);
-            fill(collection, 0, 8_000);
-            turn(builder, 500);
-            assertThat(builder.isReadyForSearches()).isFalse();
-            turn(builder, 1_000);
-            assertThat(builder.isReadyForSearches()).isTrue();
-        }
-    }
-
-    @Test
-    void aGraphThatWasOpenedIsReadyForSearchesWhenItWasTriedAndRead() {
-        try (VectorCollection collection = open(100, 100_000)) {
-            fill(collection, 0, 2_000);
-            drain(collection);
-            collection.checkpoint(1);
-        }
-        IndexBuilder builder = new IndexBuilder();
-        try (VectorCollection collection = open(100, 100_000)) {
-            builder.add(collection);
-            turn(builder, 50);
-            assertThat(builder.isReadyForSearches()).as("it is being tried").isFalse();
-            turn(builder, 150);
-            assertThat(builder.isReadyForSearches())
-                    .as("its pages are being read")
-                    .isFalse();
-            drain(builder);
-            assertThat(builder.isReadyForSearches()).isTrue();
-        }
-    }
-
-    private static void turn(IndexBuilder builder, int times) {
-        for (int i = 0; i < times; i++) {
-            builder.doWork();
-        }
-    }
-
-    private static void drain(IndexBuilder builder) {
+    static void drain(IndexBuilder builder) {
         int turns = 0;
         while (builder.doWork() > 0) {
             assertThat(++turns).isLessThan(100_000);

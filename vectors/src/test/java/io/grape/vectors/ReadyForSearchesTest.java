@@ -1,0 +1,107 @@
+package io.grape.vectors;
+
+import static io.grape.vectors.TestVectors.config;
+import static io.grape.vectors.VectorCollectionTest.DIMENSION;
+import static io.grape.vectors.VectorCollectionTest.drain;
+import static io.grape.vectors.VectorCollectionTest.fill;
+import static io.grape.vectors.VectorCollectionTest.index;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.vectors.collection.IndexBuilder;
+import io.grape.vectors.collection.VectorCollection;
+import io.grape.vectors.model.Metric;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From when on a builder says that its node may be given searches. A turn links one row. */
+class ReadyForSearchesTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void searchesAreReadyWhileHardlyARowWaits() {
+        IndexBuilder builder = new IndexBuilder();
+        assertThat(builder.isReadyForSearches()).as("it has not looked yet").isFalse();
+        try (VectorCollection collection = open(100, 10_000)) {
+            builder.add(collection);
+            builder.doWork();
+            assertThat(builder.isReadyForSearches()).isTrue();
+
+            fill(collection, 0, 2_000);
+            builder.doWork();
+            assertThat(builder.isReadyForSearches()).as("2,000 rows wait").isFalse();
+            drain(builder);
+            assertThat(builder.isReadyForSearches()).isTrue();
+
+            fill(collection, 2_000, 2_100);
+            builder.doWork();
+            assertThat(builder.isReadyForSearches()).as("a few rows wait").isTrue();
+        }
+    }
+
+    /** A busy node may never get to the end of its tails, and would leave all searches to the others. */
+    @Test
+    void aLongTailIsReadyForSearchesOnceItHasCodes() {
+        IndexBuilder builder = new IndexBuilder();
+        try (VectorCollection collection = open(100, 100_000)) {
+            builder.add(collection);
+            fill(collection, 0, 8_000);
+            turn(builder, 2_000);
+            assertThat(builder.isReadyForSearches())
+                    .as("nobody has asked for codes")
+                    .isFalse();
+
+            builder.expectSearches();
+            turn(builder, 100);
+            assertThat(builder.isReadyForSearches()).isTrue();
+            assertThat(collection.tailRows()).isGreaterThan(5_000);
+        }
+    }
+
+    @Test
+    void codesDoNotMakeUpForASearchThatWasNeverPractised() {
+        IndexBuilder builder = new IndexBuilder();
+        builder.expectSearches();
+        try (VectorCollection collection = open(100, 100_000)) {
+            builder.add(collection);
+            fill(collection, 0, 8_000);
+            turn(builder, 500);
+            assertThat(builder.isReadyForSearches()).isFalse();
+            turn(builder, 1_000);
+            assertThat(builder.isReadyForSearches()).isTrue();
+        }
+    }
+
+    @Test
+    void aGraphThatWasOpenedIsReadyForSearchesWhenItWasTriedAndRead() {
+        try (VectorCollection collection = open(100, 100_000)) {
+            fill(collection, 0, 2_000);
+            drain(collection);
+            collection.checkpoint(1);
+        }
+        IndexBuilder builder = new IndexBuilder();
+        try (VectorCollection collection = open(100, 100_000)) {
+            builder.add(collection);
+            turn(builder, 50);
+            assertThat(builder.isReadyForSearches()).as("it is being tried").isFalse();
+            turn(builder, 150);
+            assertThat(builder.isReadyForSearches())
+                    .as("its pages are being read")
+                    .isFalse();
+            drain(builder);
+            assertThat(builder.isReadyForSearches()).isTrue();
+        }
+    }
+
+    private static void turn(IndexBuilder builder, int times) {
+        for (int i = 0; i < times; i++) {
+            builder.doWork();
+        }
+    }
+
+    private VectorCollection open(int minRows, int tailRows) {
+        return VectorCollection.open(
+                config(directory, DIMENSION, Metric.EUCLIDEAN), index(DIMENSION, minRows, tailRows));
+    }
+}
