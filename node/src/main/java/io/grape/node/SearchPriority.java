@@ -26,7 +26,7 @@ final class SearchPriority {
     /** Of a core, from which on it is busy. */
     private static final int BUSY_PERCENT = 40;
 
-    /** Below which it is light again: less than a busy one gets beside those of two other nodes on two cores. */
+    /** Below which it is light again: lower, because a busy one gets less of the core for having stepped back. */
     private static final int LIGHT_PERCENT = 25;
 
     private final LongSupplier cpuNs;

@@ -21,7 +21,7 @@ public final class GraphIndexer implements AutoCloseable {
     /** Rows that are coded at most before some are linked: more than can arrive meanwhile. */
     private static final int CODED_ROWS = 1 << 10;
 
-    /** So many rows are compared in less time than the graph is searched in; after so many links its search is compiled. */
+    /** Rows that a search may compare one by one and still count as fast; and links after which it counts as practised. */
     private static final int FEW_ROWS = 1 << 10;
 
     private final PointStore store;
