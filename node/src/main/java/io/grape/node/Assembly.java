@@ -405,7 +405,7 @@ final class Assembly {
     private void run(Agent agent, IdleStrategy idle) {
         AgentRunner runner = new AgentRunner(idle, fatal, null, agent);
         AgentRunner.startOnThread(runner, work -> {
-            Thread thread = NodeThreads.thread("grape-" + config.nodeId() + "-" + agent.roleName(), work, idle);
+            Thread thread = NodeThreads.thread(config, agent, work, idle);
             threads.put(agent.roleName(), thread);
             return thread;
         });

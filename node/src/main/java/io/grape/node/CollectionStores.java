@@ -18,6 +18,7 @@ import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.priority.AwaitedTask;
+import io.grape.vectors.priority.Processors;
 import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.DurableFile;
 import io.grape.vectors.segment.StoreManifest;
@@ -82,15 +83,18 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                 1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary("grape-background"));
         // The thread ends with its work.
         background.allowCoreThreadTimeOut(true);
-        // Its work is the apply thread's, done earlier, and it inherits that thread's priority. Once it is closed,
-        // writers help themselves.
+        // Its work is the apply thread's, done earlier and beside it: it inherits that thread's priority, but not its
+        // processor. Once it is closed, writers help themselves.
         this.pages = new ThreadPoolExecutor(
                 0,
                 1,
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name("grape-pages").factory(),
+                work -> Thread.ofPlatform().daemon().name("grape-pages").unstarted(() -> {
+                    Processors.release();
+                    work.run();
+                }),
                 new ThreadPoolExecutor.DiscardPolicy());
         this.warmUp = new AwaitedTask<>(this::warmUpStores);
     }

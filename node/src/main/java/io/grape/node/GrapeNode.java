@@ -60,6 +60,7 @@ public final class GrapeNode implements AutoCloseable {
      * @param seams what stands between the node and the world
      */
     public static GrapeNode launch(NodeConfig config, Formation formation, NodeSeams seams) {
+        NodeThreads.requireProcessors(config.aeron());
         GrapeNode node = new GrapeNode(config);
         NodeThreads.jvmGoesFirst();
         try {

@@ -1,15 +1,23 @@
 package io.grape.node;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.HotPath;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.config.AeronSettings;
+import io.grape.node.config.NodeConfig;
 import io.grape.node.query.QueryAgent;
 import io.grape.node.upkeep.ThreadTimes;
+import io.grape.raft.journal.ForceAgent;
 import io.grape.raft.pipeline.GroupTable;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.WakeableIdle;
 import io.grape.vectors.VectorsWarmup;
+import io.grape.vectors.priority.Processors;
 import io.grape.vectors.priority.ThreadPriority;
+import io.grape.vectors.priority.TimeSlice;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -173,17 +181,44 @@ final class NodeThreads {
         return query;
     }
 
+    /**
+     * Refuses processors that this process may not use.
+     *
+     * @throws GrapeException INVALID_CONFIGURATION
+     */
+    static void requireProcessors(AeronSettings settings) {
+        List<Integer> allowed = settings.processors().isEmpty() ? List.of() : Processors.allowed();
+        if (!allowed.containsAll(settings.processors().values())) {
+            String there = allowed.isEmpty() ? "this system binds no threads" : "this process may use " + allowed;
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "threads.processors: " + new TreeMap<>(settings.processors()) + ", but " + there);
+        }
+    }
+
     /** Makes the thread of an agent. Those that are woken are the ones that clients wait for: they go first where the system allows it. */
-    static Thread thread(String name, Runnable work, IdleStrategy idle) {
+    static Thread thread(NodeConfig config, Agent agent, Runnable work, IdleStrategy idle) {
+        String name = "grape-" + config.nodeId() + "-" + agent.roleName();
+        Integer processor = config.aeron().processors().get(agent instanceof ForceAgent ? "force" : agent.roleName());
         Runnable first = () -> {
-            if (!ThreadPriority.add(FIRST)) {
-                LOG.info("thread={} has no higher priority than others: docs/operations.md says how to allow it", name);
-            }
+            goFirst(name, processor);
             work.run();
         };
         Thread thread = new Thread(idle instanceof WakeableIdle ? first : work, name);
         thread.setDaemon(true);
         return thread;
+    }
+
+    private static void goFirst(String name, @Nullable Integer processor) {
+        if (!ThreadPriority.add(FIRST)) {
+            LOG.info("thread={} has no higher priority than others: docs/operations.md says how to allow it", name);
+        }
+        if (!TimeSlice.shorten()) {
+            LOG.debug("thread={} has the usual time slice", name);
+        }
+        if (processor != null && !Processors.bind(processor)) {
+            LOG.warn("thread={} runs on any processor: the system has refused processor={}", name, processor);
+        }
     }
 
     /** Answers reads, with the {@linkplain SearchPriority priority} that suits how many there are. */

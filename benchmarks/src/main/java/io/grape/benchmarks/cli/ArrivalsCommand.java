@@ -48,7 +48,7 @@ final class ArrivalsCommand implements Callable<Integer> {
             names = "--nice",
             defaultValue = "-10",
             description =
-                    "Of the threads that search and write, where the system allows it (default: ${DEFAULT-VALUE}, as in a node).")
+                    "Of the threads that search and write, where the system allows it (default: ${DEFAULT-VALUE}, as in a busy node).")
     private int nice;
 
     @Option(

@@ -1,7 +1,11 @@
 package io.grape.benchmarks.cluster;
 
 import io.grape.benchmarks.report.Report;
+import io.grape.node.demo.cluster.ProcessorDeal;
+import io.grape.vectors.priority.Processors;
 import io.grape.vectors.priority.ThreadPriority;
+import java.io.IOException;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
@@ -14,11 +18,21 @@ public final class ClientPriority {
 
     private ClientPriority() {}
 
-    /** Raises the polling threads of the clients that are open now, and the JVM's that they wait for; says in a report whether the system allowed it. */
-    public static void ofPollers(Report report) {
+    /**
+     * Raises the polling threads of the clients that are open now, and the JVM's that they wait for, and binds the former as the nodes' pipelines are; says in a
+     * report what the system allowed.
+     *
+     * @param nodes that the cluster was formed with
+     */
+    public static void ofPollers(Report report, int nodes) throws IOException {
         boolean isFirst = ThreadPriority.setOf(POLLING_THREAD, NICE) > 0;
         ThreadPriority.setOfJvm(NICE);
         report.fact("nice value of the client that measures", isFirst ? Integer.toString(NICE) : "unchanged");
+        OptionalInt processor = ProcessorDeal.among(nodes).ofClient();
+        boolean isBound = processor.isPresent() && Processors.bindAll(POLLING_THREAD, processor.getAsInt()) > 0;
+        report.fact(
+                "threads that are bound to a processor",
+                isBound ? "the pipelines of the nodes and the client's polling thread, in turn" : "none");
     }
 
     /** Raises the calling thread while it sends, and for no longer: threads and processes that it starts inherit the value. */

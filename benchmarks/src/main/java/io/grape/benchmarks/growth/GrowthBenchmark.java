@@ -142,7 +142,7 @@ public final class GrowthBenchmark {
                     new Foreground(client, collection, settings.points(), settings.searches(), settings.writes());
             ingest(client, collection, foreground);
             cluster.awaitLinked(PATIENCE); // or the phase before, which the others are compared with, would be slower
-            ClientPriority.ofPollers(users);
+            ClientPriority.ofPollers(users, cluster.size());
             var _ = data.look();
             say("points are there; the phase before begins");
             stretch(foreground, settings.seconds() / 2); // warms up

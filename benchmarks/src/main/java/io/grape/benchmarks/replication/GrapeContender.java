@@ -3,6 +3,7 @@ package io.grape.benchmarks.replication;
 import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.LocalCluster;
+import io.grape.node.demo.cluster.ProcessorDeal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,10 @@ final class GrapeContender implements Contender {
             LocalCluster cluster = LocalCluster.create(spec, false);
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");
-                String text = Files.readString(file).replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");
+                // No thread of the peers is bound to a processor, so none of ours is.
+                String text = Files.readString(file)
+                        .replace(ProcessorDeal.among(spec.nodes()).section(node), "")
+                        .replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");
                 // The peers replicate and answer, and so do ours: no graph is built.
                 Files.writeString(file, text + "aeron:\n  idle: " + idle + "\nindex:\n  enabled: false\n");
             }

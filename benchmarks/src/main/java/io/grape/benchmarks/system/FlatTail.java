@@ -3,6 +3,7 @@ package io.grape.benchmarks.system;
 import io.grape.benchmarks.cluster.Background;
 import io.grape.benchmarks.cluster.Background.Ended;
 import io.grape.benchmarks.cluster.BenchCluster;
+import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
@@ -115,7 +116,7 @@ final class FlatTail {
                         "phases",
                         "each begins with every point in a graph; but for the recovery, before which " + MISSED
                                 + " points are written that the node missed");
-        ClientPriority.ofPollers(report);
+        ClientPriority.ofPollers(report, Wanted.THREE.nodes());
         search(2_000_000_000L, settings.seconds() / 4); // warms up
         phase(report, progress, "idle", null);
         for (String time : List.of("", ", again")) {

@@ -206,6 +206,12 @@ public final class ConfigKeys {
                     "Which threads do an embedded driver's work: the pipeline's, one of its own, or three; auto is poller below eight processors, else shared",
                     config -> config.aeron().threads()),
             new ConfigKey(
+                    "threads",
+                    "processors",
+                    "map of numbers",
+                    "The one processor that the thread pipeline, force, apply or query runs on, as Linux numbers them; one that is not named runs on any",
+                    config -> new TreeMap<>(config.aeron().processors())),
+            new ConfigKey(
                     "limits",
                     "max-batch-points",
                     COUNT,

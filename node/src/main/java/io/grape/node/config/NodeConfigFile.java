@@ -175,7 +175,8 @@ public final class NodeConfigFile {
                         flag("aeron", "external", false),
                         directory == null ? null : String.valueOf(directory),
                         IdleMode.of(String.valueOf(orElse(value("aeron", "idle"), "backoff"))),
-                        String.valueOf(orElse(value("aeron", "driver-threads"), AeronSettings.AUTO))),
+                        String.valueOf(orElse(value("aeron", "driver-threads"), AeronSettings.AUTO)),
+                        processors()),
                 limits(limits),
                 new GroupSettings(
                         integer("cluster", "shards", GroupSettings.defaults().shards()),
@@ -183,6 +184,20 @@ public final class NodeConfigFile {
                         placement(PlacementSettings.defaults())),
                 index(IndexSettings.defaults()),
                 new OperationSettings(http(), security(), balance()));
+    }
+
+    private Map<String, Integer> processors() {
+        Map<String, Integer> processors = new HashMap<>();
+        if (!(orElse(value("threads", "processors"), Map.of()) instanceof Map<?, ?> listed)) {
+            throw NodeConfig.invalid("threads.processors: is not a map of threads to numbers");
+        }
+        for (Map.Entry<?, ?> bound : listed.entrySet()) {
+            if (!(bound.getValue() instanceof Integer processor)) {
+                throw NodeConfig.invalid("threads.processors: " + bound.getValue() + " is no number of a processor");
+            }
+            processors.put(String.valueOf(bound.getKey()), processor);
+        }
+        return processors;
     }
 
     private PlacementSettings placement(PlacementSettings defaults) {

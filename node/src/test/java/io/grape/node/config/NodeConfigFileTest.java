@@ -86,6 +86,10 @@ class NodeConfigFileTest {
                     raft: {lease-percent: 91}                                | raft.lease-percent must be 0 to 90
                     journal: {segment-mib: 1}                                | journal.segment-mib
                     aeron: {external: true}                                  | aeron.external
+                    threads: {processors: 1}                                 | threads.processors: is not a map
+                    threads: {processors: {index: 1}}                        | 'index' is not one of [pipeline, force, apply, query]
+                    threads: {processors: {apply: -1}}                       | -1 is no number of a processor
+                    threads: {processors: {apply: any}}                      | any is no number of a processor
                     limits: {max-k: 0}                                       | limits
                     http: {enabled: maybe}                                   | http.enabled: 'maybe' is not true or false
                     http: {port: 70000}                                      | http.port
@@ -153,6 +157,7 @@ class NodeConfigFileTest {
                 cluster: {members: [{id: 0, endpoint: "localhost:9410"}, {id: 1, endpoint: "[::1]:9411"}], zones: {a: [1], b: [0]}, weights: {1: 2.5, 7: 3}}
                 data:    {directory: "d: #1"}
                 aeron:   {external: true, directory: "/dev/shm/it's"}
+                threads: {processors: {pipeline: 3, query: 0}}
                 limits:  {max-dimension: 512, in-flight-mib: 8, node-budget-mib: 100}
                 http:    {port: 0, tls-keystore: a.p12, tls-password-file: b}
                 security: {keys-file: keys, failures-per-s: 3}

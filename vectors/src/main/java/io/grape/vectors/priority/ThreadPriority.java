@@ -64,12 +64,14 @@ public final class ThreadPriority {
     }
 
     /**
-     * Makes daemon threads for work that nobody waits for. Any other new thread has the value of the one that starts it, which for an executor is
-     * whichever gives it work: often one that goes first.
+     * Makes daemon threads for work that nobody waits for. Any other new thread has the value, the {@link TimeSlice} and the {@link Processors} of the one
+     * that starts it, which for an executor is whichever gives it work: often one that goes first.
      */
     public static ThreadFactory ordinary(String name) {
         return work -> Thread.ofPlatform().daemon().name(name).unstarted(() -> {
             reset();
+            TimeSlice.reset();
+            Processors.release();
             work.run();
         });
     }
@@ -181,7 +183,7 @@ public final class ThreadPriority {
         }
     }
 
-    private static boolean isOfThreads() {
+    static boolean isOfThreads() {
         return System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("linux");
     }
 
