@@ -299,7 +299,6 @@
         </pluginManagement>
         <plugins>
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId></plugin>
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId></plugin>
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId></plugin>
             <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
@@ -307,6 +306,16 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Only a Maven on an older JDK has to look for one; the plugin has each module of a parallel build print a warning. -->
+            <id>toolchain</id>
+            <activation><jdk>(,25)</jdk></activation>
+            <build>
+                <plugins>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId></plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <!-- The formatter runs inside Maven's own JVM and reads Java 25; ./mvnw always starts Maven on 25. -->
             <id>format</id>
