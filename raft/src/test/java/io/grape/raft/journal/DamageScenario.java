@@ -84,9 +84,7 @@ class DamageScenario {
     /** The pool marks files free in the background, and what is still there at the next start shall not be left to chance. */
     private void awaitNoSegmentBelow(long sequence) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (files.paths().stream()
-                .map(path -> SegmentDescriptor.decode(files.bytes(path)))
-                .anyMatch(header -> header != null && header.sequence() >= 0 && header.sequence() < sequence)) {
+        while (files.sequences().stream().anyMatch(there -> there < sequence)) {
             assertThat(System.nanoTime()).as("segments freed in time").isLessThan(deadlineNs);
             LockSupport.parkNanos(100_000);
         }

@@ -42,22 +42,12 @@ class RepairTest {
     /** The pool marks a file free in the background; until then the damage is still there to be found. */
     private void awaitNoSegment(long sequence) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (isOnDisk(sequence)) {
+        while (files.sequences().contains(sequence)) {
             assertThat(System.nanoTime())
                     .as("segment %d freed in time", sequence)
                     .isLessThan(deadlineNs);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-    }
-
-    private boolean isOnDisk(long sequence) {
-        for (Path path : files.paths()) {
-            SegmentDescriptor.Header header = SegmentDescriptor.decode(files.bytes(path));
-            if (header != null && header.sequence() == sequence) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void damage(long position) {

@@ -2,6 +2,7 @@ package io.grape.raft.journal;
 
 import io.grape.raft.journal.segment.FileOps;
 import io.grape.raft.journal.segment.JournalFile;
+import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -143,6 +144,17 @@ final class VirtualFiles implements FileOps {
 
     synchronized List<Path> paths() {
         return List.copyOf(byPath.keySet());
+    }
+
+    /** Returns the sequences of the segments, also while a journal is open, whose pool makes and deletes files in the background. */
+    synchronized List<Long> sequences() {
+        return byPath.values().stream()
+                .map(file -> file.cache)
+                .filter(bytes -> bytes.capacity() >= SegmentDescriptor.HEADER_LENGTH)
+                .map(SegmentDescriptor::decode)
+                .filter(header -> header != null && header.sequence() >= 0)
+                .map(SegmentDescriptor.Header::sequence)
+                .toList();
     }
 
     /** Returns the bytes of a file, to read or to damage. */
