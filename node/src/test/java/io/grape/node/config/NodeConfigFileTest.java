@@ -87,7 +87,7 @@ class NodeConfigFileTest {
                     journal: {segment-mib: 1}                                | journal.segment-mib
                     aeron: {external: true}                                  | aeron.external
                     threads: {processors: 1}                                 | threads.processors: is not a map
-                    threads: {processors: {index: 1}}                        | 'index' is not one of [pipeline, force, apply, query]
+                    threads: {processors: {index: 1}}                        | threads.processors: 'index' is not one of [pipeline, force, apply, query]
                     threads: {processors: {apply: -1}}                       | -1 is no number of a processor
                     threads: {processors: {apply: any}}                      | any is no number of a processor
                     limits: {max-k: 0}                                       | limits
