@@ -16,6 +16,9 @@ public final class ClientPriority {
     private static final int NICE = -10;
     private static final String POLLING_THREAD = "grape-client";
 
+    /** Nodes inherit it, and it takes the place of what their configuration says. */
+    private static final String CHOSEN_PROCESSORS = "GRAPE_THREADS_PROCESSORS";
+
     private ClientPriority() {}
 
     /**
@@ -28,11 +31,18 @@ public final class ClientPriority {
         boolean isFirst = ThreadPriority.setOf(POLLING_THREAD, NICE) > 0;
         ThreadPriority.setOfJvm(NICE);
         report.fact("nice value of the client that measures", isFirst ? Integer.toString(NICE) : "unchanged");
+        report.fact("threads that are bound to a processor", bindPollers(nodes));
+    }
+
+    /** Returns which threads are bound then, those of the nodes too. */
+    private static String bindPollers(int nodes) throws IOException {
+        String chosen = System.getenv(CHOSEN_PROCESSORS);
+        if (chosen != null) {
+            return "of each node " + chosen + ", as " + CHOSEN_PROCESSORS + " says";
+        }
         OptionalInt processor = ProcessorDeal.among(nodes).ofClient();
         boolean isBound = processor.isPresent() && Processors.bindAll(POLLING_THREAD, processor.getAsInt()) > 0;
-        report.fact(
-                "threads that are bound to a processor",
-                isBound ? "the pipelines of the nodes and the client's polling thread, in turn" : "none");
+        return isBound ? "the pipelines of the nodes and the client's polling thread, in turn" : "none";
     }
 
     /** Raises the calling thread while it sends, and for no longer: threads and processes that it starts inherit the value. */

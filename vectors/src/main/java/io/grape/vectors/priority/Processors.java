@@ -3,7 +3,6 @@ package io.grape.vectors.priority;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -80,15 +79,13 @@ public final class Processors {
     }
 
     /** Calls a function of the C library that takes a thread and a mask, which it may change; returns whether it succeeded. */
-    @SuppressWarnings("restricted")
     private static boolean call(String name, int id, long[] words) {
         if (!ThreadPriority.isOfThreads()) {
             return false;
         }
         try (Arena arena = Arena.ofConfined()) {
-            Linker linker = Linker.nativeLinker();
-            MethodHandle function = linker.downcallHandle(
-                    linker.defaultLookup().find(name).orElseThrow(),
+            MethodHandle function = SystemLibrary.function(
+                    name,
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG));
             MemorySegment mask = arena.allocateFrom(ValueLayout.JAVA_LONG, words);

@@ -2,7 +2,6 @@ package io.grape.vectors.priority;
 
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -188,12 +187,9 @@ public final class ThreadPriority {
     }
 
     /** Finds a function of the C library that takes ints and returns one: nothing that could break the JVM. */
-    @SuppressWarnings("restricted")
     private static MethodHandle function(String name, int arguments) {
-        Linker linker = Linker.nativeLinker();
         MemoryLayout[] ints = new MemoryLayout[arguments];
         Arrays.fill(ints, ValueLayout.JAVA_INT);
-        return linker.downcallHandle(
-                linker.defaultLookup().find(name).orElseThrow(), FunctionDescriptor.of(ValueLayout.JAVA_INT, ints));
+        return SystemLibrary.function(name, FunctionDescriptor.of(ValueLayout.JAVA_INT, ints));
     }
 }

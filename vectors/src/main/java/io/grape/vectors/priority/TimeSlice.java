@@ -82,12 +82,10 @@ public final class TimeSlice {
     }
 
     /** {@code syscall(2)} with four arguments. */
-    @SuppressWarnings("restricted")
     private static MethodHandle systemCall() {
-        Linker linker = Linker.nativeLinker();
         ValueLayout word = ValueLayout.JAVA_LONG;
-        return linker.downcallHandle(
-                linker.defaultLookup().find("syscall").orElseThrow(),
+        return SystemLibrary.function(
+                "syscall",
                 FunctionDescriptor.of(word, word, word, word, word, word),
                 Linker.Option.firstVariadicArg(1));
     }
