@@ -4,6 +4,7 @@ import io.grape.node.state.Collection;
 import io.grape.node.state.MappedStore;
 import io.grape.node.state.StateMachine;
 import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreStats;
 import io.grape.vectors.StoreRenewal;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.priority.AwaitedTask;
@@ -35,6 +36,15 @@ final class StoreRenewals {
     /** Dead rows that are worth the work. */
     private static final long LEAST_ROWS = 16_384;
 
+    /**
+     * After a copy, before the next of a small store. A copy has to catch up with what is written meanwhile, so one that began each second
+     * under a flood would write a third of all rows twice, to save some megabytes.
+     */
+    private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long SMALL_BYTES = 256L << 20;
+    private static final int SMALL_PARTS_OF_BUDGET = 4;
+
     /** For the id map of the second store; then the apply thread makes it. */
     private static final long PREPARING_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -51,6 +61,7 @@ final class StoreRenewals {
     private final Executor closer;
     private @Nullable Renewal going;
     private long nextNs;
+    private long restsUntilNs;
     private volatile @Nullable String making;
     /** Directory of a replaced store that is not closed yet: the builder of its graph may still make files there. */
     private volatile @Nullable String leaving;
@@ -69,6 +80,7 @@ final class StoreRenewals {
         this.directory = directory;
         this.clock = clock;
         this.nextNs = clock.nanoTime();
+        this.restsUntilNs = nextNs;
     }
 
     /** Returns the names of the directories of open stores. Any thread. */
@@ -129,12 +141,17 @@ final class StoreRenewals {
         nextNs = nowNs + LOOK_NS;
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped
-                    && StoreRenewal.isWorthIt(mapped.points(), LEAST_ROWS)) {
+                    && StoreRenewal.isWorthIt(mapped.points(), LEAST_ROWS)
+                    && (nowNs - restsUntilNs >= 0 || !isSmall(mapped.points().stats()))) {
                 begin(collection.id(), mapped, nowNs);
                 return 1;
             }
         }
         return 0;
+    }
+
+    private static boolean isSmall(PointStoreStats store) {
+        return store.fileBytes() < Math.min(SMALL_BYTES, store.budgetBytes() / SMALL_PARTS_OF_BUDGET);
     }
 
     private void begin(int collectionId, MappedStore from, long nowNs) {
@@ -186,6 +203,7 @@ final class StoreRenewals {
         current.copy().finish();
         current.from().copiedBy(null);
         changeOver(collection, current);
+        restsUntilNs = nowNs + REST_NS;
         LOG.info(
                 "room of dead rows is given back with the next checkpoint collection={} rows={} ms={}",
                 current.collectionId(),

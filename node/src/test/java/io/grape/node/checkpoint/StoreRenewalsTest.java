@@ -132,6 +132,33 @@ class StoreRenewalsTest {
         assertThat(store().points().rowCount()).isEqualTo(POINTS);
     }
 
+    @Test
+    void aSmallStoreIsCopiedAgainOnlyAfterTenSeconds() {
+        MappedStore second = renewedAndOverwritten(0);
+        turn(8 * TURNS);
+        assertThat(store()).isSameAs(second);
+        turn(3 * TURNS);
+        assertThat(store().points().rowCount()).isEqualTo(POINTS);
+    }
+
+    @Test
+    void aStoreThatFillsAQuarterOfItsBudgetDoesNotWaitForThat() {
+        MappedStore second = renewedAndOverwritten(1_024);
+        turn(2 * TURNS);
+        assertThat(store()).isNotSameAs(second);
+    }
+
+    private MappedStore renewedAndOverwritten(int payloadBytes) {
+        turn(TURNS);
+        closer.remove().run();
+        MappedStore second = store();
+        UnsafeBuffer payload = new UnsafeBuffer(new byte[payloadBytes]);
+        for (int version = WRITES + 1; version <= 2 * WRITES; version++) {
+            second.upsert(0, version % POINTS, version, vector, 0, payload, 0, payloadBytes);
+        }
+        return second;
+    }
+
     private void turn(int times) {
         for (int i = 0; i < times; i++) {
             nowNs += TURN_NS;
