@@ -1,8 +1,7 @@
 package io.grape.node.groups;
 
 import io.grape.shards.handoff.HandoffLimits;
-import java.util.HashMap;
-import java.util.Map;
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * What the copies of all shards on their way take together. A plan keeps within the room for one copy by itself; moves that people ask for
@@ -15,7 +14,7 @@ final class CopyRoom {
     static final int COPIES = 2;
 
     private final HandoffLimits limits;
-    private final Map<Integer, Long> bytesByShard = new HashMap<>();
+    private final Long2LongHashMap bytesByShard = new Long2LongHashMap(0);
     private long bytes;
 
     CopyRoom(HandoffLimits limits) {
@@ -24,7 +23,7 @@ final class CopyRoom {
 
     /** Notes that so many chunks of a round have arrived, and returns whether there is room. If not, the copy is to go and counts no more. */
     boolean take(int shard, int chunks) {
-        long more = limits.leastBytesOf(chunks) - bytesByShard.getOrDefault(shard, 0L);
+        long more = limits.leastBytesOf(chunks) - bytesByShard.get(shard);
         if (more <= 0) {
             return true;
         }
@@ -32,14 +31,13 @@ final class CopyRoom {
             giveBack(shard);
             return false;
         }
-        bytesByShard.merge(shard, more, Long::sum);
+        bytesByShard.put(shard, limits.leastBytesOf(chunks));
         bytes += more;
         return true;
     }
 
     /** A shard has no copy any more. */
     void giveBack(int shard) {
-        Long held = bytesByShard.remove(shard);
-        bytes -= held == null ? 0 : held;
+        bytes -= bytesByShard.remove(shard);
     }
 }

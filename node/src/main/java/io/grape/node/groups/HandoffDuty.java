@@ -18,12 +18,13 @@ import io.grape.shards.handoff.MigrationTable;
 import io.grape.shards.handoff.SourceView;
 import io.grape.shards.handoff.group.ShardViews;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
+import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,14 +64,14 @@ public final class HandoffDuty implements InboundDuty {
     private final CopyRoom room;
     private final SealWaves waves = new SealWaves(AGAIN_NS);
     private final Map<Integer, ShardWish> wishes = new HashMap<>();
-    private final Map<Integer, Sent> sent = new HashMap<>();
+    private final Int2ObjectHashMap<Sent> sent = new Int2ObjectHashMap<>();
     /** What was going on when it was looked at last. */
     private List<MigrationTable.Entry> live = List.of();
 
     /** By shard, the migration that somebody wants ended; the next one of the shard is another matter, whoever began it. */
-    private final Map<Integer, Long> givenUp = new HashMap<>();
+    private final Long2LongHashMap givenUp = new Long2LongHashMap(-1);
 
-    private final Set<Integer> sealed = new HashSet<>();
+    private final IntHashSet sealed = new IntHashSet();
     private long lookedNs;
     private long lookedAtAllNs;
     private boolean looked;
@@ -183,7 +184,7 @@ public final class HandoffDuty implements InboundDuty {
     }
 
     private void forgetFinished(List<MigrationTable.Entry> before, long nowNs) {
-        Set<Integer> going = new HashSet<>();
+        IntHashSet going = new IntHashSet();
         live.forEach(entry -> going.add(entry.shard()));
         for (MigrationTable.Entry entry : before) {
             if (!going.contains(entry.shard())) {
@@ -247,7 +248,7 @@ public final class HandoffDuty implements InboundDuty {
         boolean isWaiting = there.source().holding().sealedFor() == id
                 || here.destination().holding().sealedFor() == id;
         meter.seals().saw(entry.shard(), id, isWaiting, source.isLed() || destination.isLed(), nowNs);
-        boolean isGivenUp = givenUp.getOrDefault(entry.shard(), 0L) == id || isTooLarge(entry, here);
+        boolean isGivenUp = givenUp.get(entry.shard()) == id || isTooLarge(entry, here);
         HandoffStep step = HandoffCoordinator.next(entry, there.source(), here.destination(), limits, isGivenUp);
         if (step == HandoffStep.COPY && isQuiet(source, here)) {
             step = HandoffStep.SEAL;

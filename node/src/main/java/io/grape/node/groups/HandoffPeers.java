@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +47,8 @@ final class HandoffPeers {
     private final HostedGroups groups;
     private final ClusterState cluster;
     private final PeerSender peers;
-    private final Map<Place, Heard> heard = new HashMap<>();
-    private final Map<Place, Told> told = new HashMap<>();
+    private final Long2ObjectHashMap<Heard> heard = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Told> told = new Long2ObjectHashMap<>();
     private final Map<Integer, List<Integer>> outside = new HashMap<>();
     private long outsideEpoch;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
@@ -56,8 +58,6 @@ final class HandoffPeers {
     private final HandoffViewDecoder decoder = new HandoffViewDecoder();
     private final ImportChunkDecoder chunk = new ImportChunkDecoder();
 
-    private record Place(int groupId, int shard) {}
-
     private record Heard(long migrationId, long term, SeenShard seen) {}
 
     private record Told(long migrationId, ShardViews views, long againNs, long pauseNs) {}
@@ -66,6 +66,11 @@ final class HandoffPeers {
         this.groups = groups;
         this.cluster = cluster;
         this.peers = peers;
+    }
+
+    /** A shard in a group, as a key. */
+    private static long place(int groupId, int shard) {
+        return Hashing.compoundKey(groupId, shard);
     }
 
     /** Returns what is known of a shard in a group, or null if nothing is. */
@@ -85,7 +90,7 @@ final class HandoffPeers {
                     group.state().catalogRevision(),
                     views);
         }
-        Heard last = heard.get(new Place(groupId, entry.shard()));
+        Heard last = heard.get(place(groupId, entry.shard()));
         return last != null && last.migrationId() == entry.migration().migrationId() ? last.seen() : null;
     }
 
@@ -113,7 +118,7 @@ final class HandoffPeers {
         if (outside.isEmpty()) {
             return;
         }
-        Place place = new Place(groupId, entry.shard());
+        long place = place(groupId, entry.shard());
         long id = entry.migration().migrationId();
         Told last = told.get(place);
         long pauseNs = AGAIN_NS;
@@ -164,7 +169,7 @@ final class HandoffPeers {
     /** Hears a view; one that is older than what is known is dropped. */
     void heard(DirectBuffer message, int offset) {
         decoder.wrapAndApplyHeader(message, offset, header);
-        Place place = new Place(decoder.groupId(), decoder.shard());
+        long place = place(decoder.groupId(), decoder.shard());
         long id = decoder.migrationId();
         long term = decoder.term();
         long index = decoder.appliedIndex();
@@ -174,7 +179,7 @@ final class HandoffPeers {
         boolean isOlder = last != null
                 && (id < last.migrationId()
                         || (id == last.migrationId() && index < last.seen().appliedIndex()));
-        if (isOlder || !isLive(place.shard(), id)) {
+        if (isOlder || !isLive(decoder.shard(), id)) {
             return;
         }
         int length = decoder.viewLength();
@@ -222,8 +227,8 @@ final class HandoffPeers {
     /** A migration is over. */
     void forget(MigrationTable.Entry entry) {
         if (!heard.isEmpty() || !told.isEmpty()) {
-            Place source = new Place(entry.migration().source(), entry.shard());
-            Place destination = new Place(entry.migration().destination(), entry.shard());
+            long source = place(entry.migration().source(), entry.shard());
+            long destination = place(entry.migration().destination(), entry.shard());
             heard.remove(source);
             heard.remove(destination);
             told.remove(source);

@@ -1,9 +1,9 @@
 package io.grape.node.groups;
 
 import io.grape.codecs.HotPath;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * For how long writes to shards waited, as this node saw its replicas of both groups: from the seal until the destination took writes, or the
@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread: the inbound agent's writes; any reads.
  */
 public final class SealTimes {
-    private final Map<Integer, Open> open = new HashMap<>();
+    private final Int2ObjectHashMap<Open> open = new Int2ObjectHashMap<>();
     private final Map<Integer, Long> last = new ConcurrentHashMap<>();
     private volatile long sumNs;
     private volatile long count;

@@ -6,9 +6,8 @@ import io.grape.shards.handoff.MigrationTable;
 import io.grape.shards.handoff.ShardHolding;
 import io.grape.shards.handoff.group.ShardViews;
 import io.grape.vectors.model.VectorsException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +25,7 @@ final class ShardCopies {
     private final HandoffMeter meter;
     private final ShardRows shardRows;
     private final int chunkBytes;
-    private final Map<Integer, Round> rounds = new HashMap<>();
+    private final Int2ObjectHashMap<Round> rounds = new Int2ObjectHashMap<>();
 
     /** A round that is being sent, and when its destination was last seen to move. */
     private static final class Round {

@@ -30,7 +30,9 @@ final class ChunkRows {
     static final int HEADER_BYTES = 40;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1 << 16);
+    /** It grows: most rounds but the first of a shard have a row or none. */
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+
     private int length;
     private int count;
 

@@ -5,9 +5,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.handoff.MigrationRecord.State;
 import io.grape.shards.handoff.MigrationTable;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -58,17 +56,17 @@ public record RunProgress(List<MoveState> states, List<RunMove> next, int live) 
             Together most,
             boolean mayBegin) {
         Set<Integer> takers = Set.copyOf(owners);
-        Map<Integer, MigrationTable.Entry> byShard = new HashMap<>();
+        MigrationTable.Entry[] byShard = new MigrationTable.Entry[table.shardCount()];
         int live = 0;
         for (MigrationTable.Entry entry : migrations) {
-            byShard.put(entry.shard(), entry);
+            byShard[entry.shard()] = entry;
             live += entry.isFinished() ? 0 : 1;
         }
         boolean begins = run.isRunning() && !run.isPaused() && mayBegin;
-        List<MoveState> states = new ArrayList<>();
+        List<MoveState> states = new ArrayList<>(run.moves().size());
         long bytes = 0;
         for (RunMove move : run.moves()) {
-            MoveState state = stateOf(move, table, takers, byShard.get(move.shard()));
+            MoveState state = stateOf(move, table, takers, byShard[move.shard()]);
             states.add(state);
             bytes += state == MoveState.MOVES ? move.bytes() : 0;
         }
