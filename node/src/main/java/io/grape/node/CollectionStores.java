@@ -123,7 +123,8 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     void started(Runnable last) {
         running = true;
         background.execute(unlessClosing(warmUp));
-        background.execute(unlessClosing(() -> new VectorsWarmup(directory).warmUpKernels(() -> closing)));
+        background.execute(
+                unlessClosing(() -> new VectorsWarmup(directory).warmUpKernels(index.enabled(), () -> closing)));
         background.execute(builder::go);
         background.execute(unlessClosing(last));
     }

@@ -45,8 +45,11 @@ final class KernelWarmup {
     private static final long MEMORY_BYTES = 4096;
 
     private final CompilerWait compiler;
+    private final boolean withGraphs;
 
-    KernelWarmup(CompilerWait compiler) {
+    /** @param withGraphs false for what exact searches need, and no more */
+    KernelWarmup(CompilerWait compiler, boolean withGraphs) {
+        this.withGraphs = withGraphs;
         this.compiler = compiler;
     }
 
@@ -66,20 +69,26 @@ final class KernelWarmup {
             compiler.untilCompiled(() -> scores[0] += kernel.dot(query, rows.memory(), 0, stride)
                     + kernel.squaredDistance(query, rows.memory(), 0, stride));
             Kernels.distancesWarmedUp();
-            if (Kernels.willUseVectors()) {
-                warmUpGraph(arena);
-            }
-            FastScan scan = Kernels.fastScan();
-            MemorySegment table = arena.allocate((long) GROUPS * FastScan.GROUP_BYTES, 64);
-            // Codes of a tail do not lie in files.
-            MemorySegment blocks = Arena.ofAuto().allocate((long) BLOCKS * GROUPS * FastScan.GROUP_BYTES, 64);
-            short[] sums = new short[BLOCKS * FastScan.ROWS];
-            compiler.untilCompiled(() -> scan.scan(table, blocks, 0, GROUPS, BLOCKS, sums));
-            if (Kernels.willUseVectors()) {
-                warmUpTail(sums);
+            if (withGraphs) {
+                warmUpIndex(arena);
             }
         } finally {
             delete(file);
+        }
+    }
+
+    private void warmUpIndex(Arena arena) {
+        if (Kernels.willUseVectors()) {
+            warmUpGraph(arena);
+        }
+        FastScan scan = Kernels.fastScan();
+        MemorySegment table = arena.allocate((long) GROUPS * FastScan.GROUP_BYTES, 64);
+        // Codes of a tail do not lie in files.
+        MemorySegment blocks = Arena.ofAuto().allocate((long) BLOCKS * GROUPS * FastScan.GROUP_BYTES, 64);
+        short[] sums = new short[BLOCKS * FastScan.ROWS];
+        compiler.untilCompiled(() -> scan.scan(table, blocks, 0, GROUPS, BLOCKS, sums));
+        if (Kernels.willUseVectors()) {
+            warmUpTail(sums);
         }
     }
 

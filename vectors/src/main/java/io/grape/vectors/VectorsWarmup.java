@@ -74,9 +74,10 @@ public final class VectorsWarmup implements Runnable {
     /**
      * Has the kernels compiled. A JVM that cannot compile them keeps its plain loops.
      *
-     * @param isStopped ends it early
+     * @param withGraphs false if this process links no graphs: most of the loops are theirs
+     * @param isStopped  ends it early
      */
-    public void warmUpKernels(BooleanSupplier isStopped) {
+    public void warmUpKernels(boolean withGraphs, BooleanSupplier isStopped) {
         if (withoutKernels) {
             return;
         }
@@ -87,7 +88,7 @@ public final class VectorsWarmup implements Runnable {
         }
         CompilerWait compiler = new CompilerWait(PATIENCE_NS, isStopped);
         try {
-            inDirectory(new KernelWarmup(compiler)::run);
+            inDirectory(new KernelWarmup(compiler, withGraphs)::run);
         } finally {
             Kernels.warmedUp();
         }

@@ -33,7 +33,7 @@ class KernelsWithoutProfilesTest {
 
         public static void main(String[] arguments) {
             VectorsWarmup.begin();
-            new VectorsWarmup(Path.of(arguments[0])).warmUpKernels(() -> false);
+            new VectorsWarmup(Path.of(arguments[0])).warmUpKernels(true, () -> false);
         }
     }
 }
