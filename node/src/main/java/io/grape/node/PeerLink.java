@@ -56,6 +56,12 @@ final class PeerLink implements PeerSender, Agent {
 
     @Override
     @HotPath
+    public long refusals(int nodeId) {
+        return transport.refusals(nodeId);
+    }
+
+    @Override
+    @HotPath
     public int doWork() {
         List<Peer> wanted = addresses.peers();
         if (!wanted.equals(known)) {

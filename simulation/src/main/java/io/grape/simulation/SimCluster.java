@@ -70,6 +70,7 @@ final class SimCluster {
     SimCluster(SimulationConfig config, long seed, FaultScript script, boolean isTraced, ReplicaTracer tracer) {
         SplittableRandom root = new SplittableRandom(seed);
         this.network = new VirtualNetwork(clock, root.split());
+        network.refusing(VirtualNetwork.Refusing.ofSeed(seed));
         this.random = root.split();
         this.script = script;
         this.trace = new Trace(isTraced, clock);
@@ -297,8 +298,10 @@ final class SimCluster {
         checker.mix(clock.nanoTime(), from, to, channel, bytes.length);
         if (to >= Fault.FIRST_CLIENT) {
             clients.get(to - Fault.FIRST_CLIENT).arrived(bytes);
-        } else {
+        } else if (nodes.get(to).isUp()) {
             nodes.get(to).arrived(channel, bytes);
+        } else {
+            network.onClosedPort(from, to);
         }
     }
 

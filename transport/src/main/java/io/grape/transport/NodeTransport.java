@@ -334,8 +334,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         removePeer(peer.nodeId());
         String raftChannel = Channels.send(peer.raftEndpoint(), config.peerTermLength());
         String bulkChannel = Channels.send(peer.bulkEndpoint(), config.peerTermLength());
-        raftPublishers.put(peer.nodeId(), new PeerPublisher(aeron, attempt -> raftChannel, StreamId.RAFT, clock));
-        bulkPublishers.put(peer.nodeId(), new PeerPublisher(aeron, attempt -> bulkChannel, StreamId.BULK, clock));
+        raftPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> raftChannel, StreamId.RAFT, clock));
+        bulkPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> bulkChannel, StreamId.BULK, clock));
     }
 
     /**
@@ -367,12 +367,14 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                 aeron, aeron.asyncAddPublication(checked, streamId), egressCounters, clientRoom::giveBack);
     }
 
-    /**
-     * Returns the offers of Raft messages to a peer by outcome.
-     *
-     * @param peerNodeId node
-     * @return counters, or null if the peer is not known
-     */
+    /** Returns how often the host of a peer has answered that nobody listens for Raft messages, or -1 if the peer is not known. */
+    @HotPath
+    public long refusals(int peerNodeId) {
+        PeerPublisher publisher = raftPublishers.get(peerNodeId);
+        return publisher == null ? -1 : publisher.refusals();
+    }
+
+    /** Returns the offers of Raft messages to a peer by outcome, or null if the peer is not known. */
     public @Nullable OutcomeCounters peerCounters(int peerNodeId) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
         return publisher == null ? null : publisher.counters();

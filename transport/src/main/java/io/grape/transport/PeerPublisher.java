@@ -4,9 +4,11 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.exceptions.AeronException;
 import io.grape.codecs.HotPath;
+import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.guard.PeerGuard;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -25,25 +27,28 @@ public final class PeerPublisher implements AutoCloseable {
     private static final long REOPEN_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long NULL_REGISTRATION_ID = Aeron.NULL_VALUE;
 
+    private final DriverHandle driver;
     private final Aeron aeron;
     private final IntFunction<String> channelOfAttempt;
     private final int streamId;
     private final NanoClock clock;
     private final OutcomeCounters counters = new OutcomeCounters();
     private @Nullable ExclusivePublication publication;
+    private LongSupplier refusals = () -> 0;
     private long registrationId = NULL_REGISTRATION_ID;
     private long notBeforeNs;
     private int openCount;
     private boolean isClosed;
 
     /**
-     * @param aeron            client of the driver; not closed here
+     * @param driver           not closed here
      * @param channelOfAttempt channel for the first, second ... opening; the same one in practice
      * @param streamId         stream
      * @param clock            monotonic
      */
-    public PeerPublisher(Aeron aeron, IntFunction<String> channelOfAttempt, int streamId, NanoClock clock) {
-        this.aeron = aeron;
+    public PeerPublisher(DriverHandle driver, IntFunction<String> channelOfAttempt, int streamId, NanoClock clock) {
+        this.driver = driver;
+        this.aeron = driver.aeron();
         this.channelOfAttempt = channelOfAttempt;
         this.streamId = streamId;
         this.clock = clock;
@@ -99,6 +104,9 @@ public final class PeerPublisher implements AutoCloseable {
                 openCount++;
             }
             publication = aeron.getExclusivePublication(registrationId);
+            if (publication != null) {
+                refusals = driver.refusalsOf(publication);
+            }
         } catch (AeronException refused) {
             registrationId = NULL_REGISTRATION_ID;
             notBeforeNs = nowNs + REOPEN_DELAY_NS;
@@ -111,6 +119,12 @@ public final class PeerPublisher implements AutoCloseable {
     public boolean isConnected() {
         ExclusivePublication current = publication;
         return current != null && current.isConnected();
+    }
+
+    /** Returns how often the peer's host has answered that nobody listens; it may begin at 0 again with a new publication. */
+    @HotPath
+    public long refusals() {
+        return refusals.getAsLong();
     }
 
     /** Returns the longest message that can be sent, bytes; 0 until the driver has made the publication. */

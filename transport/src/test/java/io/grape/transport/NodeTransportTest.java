@@ -10,6 +10,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
+import io.grape.transport.driver.DriverThreads;
 import io.grape.transport.fault.SeededLinkFaults;
 import java.net.DatagramSocket;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class NodeTransportTest {
     private static final int TERM = 64 * 1024;
@@ -66,6 +69,27 @@ class NodeTransportTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(DriverThreads.class)
+    void aPeerThatHasClosedItsPortIsToldFromOneThatListens(DriverThreads threads) {
+        String listening = Polling.freeEndpoint();
+        String closed = Polling.freeEndpoint();
+        TransportConfig config = config(1, Polling.freeEndpoint(), Peer.of(2, listening), Peer.of(3, closed));
+        try (NodeTransport two = NodeTransport.open(config(2, listening));
+                NodeTransport one =
+                        NodeTransport.open(config.withDriver(config.driver().withThreads(threads)))) {
+            Polling.until("refusals of 3, and a message that 2 has taken", () -> {
+                one.doSendWork();
+                one.sendToPeer(2, buffer, 0, put("knock"));
+                one.sendToPeer(3, buffer, 0, put("knock"));
+                two.pollRaft(collector("two"), 10);
+                return one.refusals(3) > 1 && !received.isEmpty();
+            });
+            assertThat(one.refusals(2)).isZero();
+            assertThat(one.refusals(9)).isEqualTo(-1);
+        }
+    }
+
     @Test
     void peerThatComesBackAtItsAddressIsHeardAgain() {
         String first = Polling.freeEndpoint();
@@ -96,7 +120,7 @@ class NodeTransportTest {
             Aeron aeron = driver.aeron();
             Subscription replies = aeron.addSubscription(Channels.listen("localhost:0"), StreamId.EGRESS);
             PeerPublisher requests = new PeerPublisher(
-                    aeron, attempt -> Channels.send(endpoint, TERM), StreamId.INGRESS, System::nanoTime);
+                    driver, attempt -> Channels.send(endpoint, TERM), StreamId.INGRESS, System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, put("search")) == SendOutcome.SENT);
             Polling.until("request", () -> {
                 node.pollIngress(
@@ -162,7 +186,7 @@ class NodeTransportTest {
                         NodeTransport.open(config(1, Polling.freeEndpoint()).withIpcIngress(true));
                 DriverHandle guest = DriverHandle.forClient(DriverConfig.external(node.aeronDirectory()), 4)) {
             PeerPublisher requests =
-                    new PeerPublisher(guest.aeron(), attempt -> Channels.IPC, StreamId.INGRESS, System::nanoTime);
+                    new PeerPublisher(guest, attempt -> Channels.IPC, StreamId.INGRESS, System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, put("ping")) == SendOutcome.SENT);
             Polling.until("request", () -> {
                 node.pollIngress(collector("node"), 10);
@@ -179,7 +203,7 @@ class NodeTransportTest {
                 DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 5)) {
             PeerPublisher requests = new PeerPublisher(
-                    driver.aeron(), attempt -> Channels.send(endpoint, TERM), StreamId.INGRESS, System::nanoTime);
+                    driver, attempt -> Channels.send(endpoint, TERM), StreamId.INGRESS, System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, 1025) == SendOutcome.SENT);
             Polling.until("counted", () -> {
                 node.pollIngress(collector("node"), 10);

@@ -36,7 +36,7 @@ class PeerPublisherTest {
     @Test
     void offersAreNotConnectedUntilThePeerListensAndAreSentThen() {
         String channel = Channels.send(Polling.freeEndpoint(), TERM);
-        try (PeerPublisher publisher = new PeerPublisher(aeron(), attempt -> channel, 3, System::nanoTime)) {
+        try (PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             assertThat(publisher.offer(MESSAGE, 0, 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
             assertThat(publisher.isConnected()).isFalse();
             Polling.until("made", () -> {
@@ -58,7 +58,7 @@ class PeerPublisherTest {
     @Test
     void messageAboveAnEighthOfTheTermIsTooLongAndNoneIsCutShort() {
         String channel = Channels.send(Polling.freeEndpoint(), TERM);
-        try (PeerPublisher publisher = new PeerPublisher(aeron(), attempt -> channel, 3, System::nanoTime)) {
+        try (PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             Polling.until("made", () -> {
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.maxMessageLength() == TERM / 8;
@@ -72,7 +72,7 @@ class PeerPublisherTest {
     void receiverThatDoesNotReadHoldsTheSenderBack() {
         String channel = "aeron:ipc?term-length=" + TERM;
         try (Subscription slow = aeron().addSubscription(channel, 31);
-                PeerPublisher publisher = new PeerPublisher(aeron(), attempt -> channel, 31, System::nanoTime)) {
+                PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 31, System::nanoTime)) {
             Polling.until("back-pressure", () -> publisher.offer(MESSAGE, 0, 4096) == SendOutcome.BACK_PRESSURED);
             Polling.until("sent once it reads", () -> {
                 slow.poll((buffer, offset, length, header) -> {}, 100);
@@ -85,7 +85,7 @@ class PeerPublisherTest {
     void noMessageIsLeftOutWhereATermEnds() {
         String channel = "aeron:ipc?term-length=" + TERM;
         try (Subscription peer = aeron().addSubscription(channel, 35);
-                PeerPublisher publisher = new PeerPublisher(aeron(), attempt -> channel, 35, System::nanoTime)) {
+                PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 35, System::nanoTime)) {
             for (int sent = 0; sent < 5 * TERM / 1000; sent++) {
                 Polling.until("sent", () -> {
                     peer.poll((buffer, offset, length, header) -> {}, 10);
@@ -102,7 +102,7 @@ class PeerPublisherTest {
         String nearlyUsedUp = fresh + "|init-term-id=0|term-id=2147483647|term-offset=" + (TERM - 4096);
         try (Subscription peer = aeron().addSubscription("aeron:ipc", 32);
                 PeerPublisher publisher = new PeerPublisher(
-                        aeron(), attempt -> attempt == 0 ? nearlyUsedUp : fresh, 32, System::nanoTime)) {
+                        driver, attempt -> attempt == 0 ? nearlyUsedUp : fresh, 32, System::nanoTime)) {
             Polling.until("end of positions", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return publisher.offer(MESSAGE, 0, 1000) == SendOutcome.MAX_POSITION_EXCEEDED;
@@ -120,7 +120,7 @@ class PeerPublisherTest {
     @Test
     void channelThatIsRefusedIsTriedAgainAfterASecondAndNotBefore() {
         try (PeerPublisher publisher =
-                new PeerPublisher(aeron(), attempt -> "aeron:udp?endpoint=localhost:1|mtu=7", 33, () -> nowNs)) {
+                new PeerPublisher(driver, attempt -> "aeron:udp?endpoint=localhost:1|mtu=7", 33, () -> nowNs)) {
             Polling.until("first refusal", () -> {
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.offer(MESSAGE, 0, 8) == SendOutcome.NOT_CONNECTED
@@ -139,7 +139,7 @@ class PeerPublisherTest {
 
     @Test
     void closedPublisherSaysSoAndOpensNothing() {
-        PeerPublisher publisher = new PeerPublisher(aeron(), attempt -> "aeron:ipc", 34, System::nanoTime);
+        PeerPublisher publisher = new PeerPublisher(driver, attempt -> "aeron:ipc", 34, System::nanoTime);
         publisher.offer(MESSAGE, 0, 8);
         publisher.close();
         publisher.close();

@@ -47,7 +47,8 @@ public final class FailoverBenchmark {
             Column.lower("another leader, max ms", 0),
             Column.lower("writes again, p50 ms", 0),
             Column.lower("writes again, max ms", 0),
-            Column.lower("writes given up", 0));
+            Column.lower("writes given up", 0),
+            new Column("until the fault is done, p50 ms", 0));
 
     private final ChaosCluster cluster;
     private final GrapeClient client;
@@ -69,7 +70,7 @@ public final class FailoverBenchmark {
         }
     }
 
-    private record Figures(List<Double> leaderMs, List<Double> writesMs, long refused) {}
+    private record Figures(List<Double> leaderMs, List<Double> writesMs, long refused, List<Double> faultMs) {}
 
     private FailoverBenchmark(ChaosCluster cluster, GrapeClient client, PrintWriter progress) {
         this.cluster = cluster;
@@ -108,6 +109,9 @@ public final class FailoverBenchmark {
                 .fact(
                         "writes again",
                         "longest time between two acknowledged writes of one client with default settings; bar: p50 < 1000")
+                .fact(
+                        "until the fault is done",
+                        "of a kill: until the process is gone; the system closes its port shortly before")
                 .fact("cut off", "no Raft message comes or goes; clients still reach the node");
         List<Bar> leaders = new ArrayList<>();
         List<Bar> writes = new ArrayList<>();
@@ -120,7 +124,8 @@ public final class FailoverBenchmark {
                     at(figures.leaderMs(), 1),
                     at(figures.writesMs(), 0.5),
                     at(figures.writesMs(), 1),
-                    (double) figures.refused());
+                    (double) figures.refused(),
+                    at(figures.faultMs(), 0.5));
             leaders.add(bar(figures.leaderMs()));
             writes.add(bar(figures.writesMs()));
         }
@@ -147,6 +152,7 @@ public final class FailoverBenchmark {
     private Figures repeat(Loss loss, CollectionInfo collection, int times) throws IOException {
         List<Double> leaderMs = new ArrayList<>();
         List<Double> writesMs = new ArrayList<>();
+        List<Double> faultMs = new ArrayList<>();
         long refused = 0;
         List<Integer> groups = client.groupIds();
         for (int i = 0; i < times; i++) {
@@ -160,6 +166,7 @@ public final class FailoverBenchmark {
                 writer.begin();
                 long beginNs = System.nanoTime();
                 hurt(loss, leader.nodeId());
+                faultMs.add((System.nanoTime() - beginNs) / 1e6);
                 leaderMs.add(untilAnotherLeads(groupId, leader, beginNs) / 1e6);
                 long before = writer.acknowledged();
                 Await.until("writes again", BenchCluster.PATIENCE, () -> writer.acknowledged() > before + 50);
@@ -178,7 +185,7 @@ public final class FailoverBenchmark {
             progress.flush();
             recover();
         }
-        return new Figures(leaderMs, writesMs, refused);
+        return new Figures(leaderMs, writesMs, refused, faultMs);
     }
 
     private long pointOf(CollectionInfo collection, int groupId) {

@@ -75,11 +75,16 @@ public final class AeronNetwork implements ClientNetwork {
         String channel = endpoint.equals(IPC_ENDPOINT)
                 ? Channels.IPC + "?term-length=" + REQUEST_TERM_LENGTH
                 : Channels.send(endpoint, REQUEST_TERM_LENGTH);
-        PeerPublisher publisher = new PeerPublisher(driver.aeron(), attempt -> channel, StreamId.INGRESS, clock);
+        PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, StreamId.INGRESS, clock);
         return new NodeLink() {
             @Override
             public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
                 return publisher.offer(buffer, offset, length);
+            }
+
+            @Override
+            public long refusals() {
+                return publisher.refusals();
             }
 
             @Override

@@ -15,6 +15,11 @@ public interface NodeLink {
      */
     SendOutcome offer(DirectBuffer buffer, int offset, int length);
 
+    /** Returns how often the node's host has answered that nobody listens at its port; always 0 on a network that does not tell. */
+    default long refusals() {
+        return 0;
+    }
+
     /** Gives the way up. Idempotent. */
     void close();
 }

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * CONNECTING --SessionEvent OPEN--> OPEN --silence, lost link, unknown session--> CONNECTING
+ * OPEN --its port is closed--> BACKING_OFF
  * CONNECTING --no answer, refused--> BACKING_OFF --pause over--> CONNECTING
  * any --close--> CLOSED
  * </pre>
@@ -59,6 +60,7 @@ final class NodeSession {
     private long nextOfferNs;
     private long nextPingNs;
     private long lastHeardNs;
+    private long refusalsWhenOpened;
     private long backOffNs = MIN_BACK_OFF_NS;
     /** Connects without an answer, one after the other. */
     private int unanswered;
@@ -122,6 +124,10 @@ final class NodeSession {
     }
 
     private int doOpen(long nowNs, long nextCorrelationId) {
+        if (link.refusals() > refusalsWhenOpened) {
+            backOff(nowNs, "its port is closed");
+            return 1;
+        }
         if (nowNs - lastHeardNs > PING_INTERVAL_NS + attemptTimeoutNs) {
             connect(nowNs, nextCorrelationId, "silence");
             return 1;
@@ -172,6 +178,7 @@ final class NodeSession {
         maxBatchPoints = batchLimit;
         lastHeardNs = nowNs;
         nextPingNs = nowNs + PING_INTERVAL_NS;
+        refusalsWhenOpened = link.refusals();
         backOffNs = MIN_BACK_OFF_NS;
         unanswered = 0;
         become(State.OPEN, "accepted");

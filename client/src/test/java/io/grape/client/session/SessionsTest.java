@@ -32,6 +32,7 @@ class SessionsTest {
             new CorrelationIds(1),
             new ClientView(),
             new Leaders());
+    private final Map<String, Long> refusals = new HashMap<>();
     private long nowNs;
 
     /** A network on which only the test answers. */
@@ -49,6 +50,11 @@ class SessionsTest {
                         links.put(endpoint, connect.correlationId());
                     }
                     return SendOutcome.SENT;
+                }
+
+                @Override
+                public long refusals() {
+                    return refusals.getOrDefault(endpoint, 0L);
                 }
 
                 @Override
@@ -139,6 +145,27 @@ class SessionsTest {
         assertThat(links).containsOnlyKeys(members.values());
         hear(2, SessionStatus.OPEN);
         assertThat(sessions.openSession(2)).isNotNull();
+    }
+
+    @Test
+    void aNodeWhosePortIsClosedIsLeftAtOnceAndKeptWhenItAnswersAgain() {
+        members.put(2, "node2:9000");
+        run(SECOND_NS / 10);
+        hear(1, SessionStatus.OPEN);
+        run(SECOND_NS / 10);
+        hear(2, SessionStatus.OPEN);
+        assertThat(sessions.any()).isEqualTo(sessions.openSession(1));
+
+        refusals.put("node1:9000", 1L);
+        sessions.doWork(nowNs);
+        assertThat(sessions.any()).isNotNull().isEqualTo(sessions.openSession(2));
+        assertThat(sessions.leader(Leaders.METADATA)).isNull();
+
+        run(SECOND_NS / 10);
+        refusals.put("node1:9000", 5L);
+        hear(1, SessionStatus.OPEN);
+        run(SECOND_NS / 2);
+        assertThat(sessions.openSession(1)).isNotNull();
     }
 
     @Test

@@ -98,6 +98,11 @@ public final class JournalMetrics {
                 view -> view.pipeline().unsent());
         counter(
                 registrar,
+                "grape_leaders_stopped_total",
+                "Times that a leading node was given up before the election timeout, because its port was closed.",
+                view -> view.pipeline().stoppedLeaders());
+        counter(
+                registrar,
                 "grape_peer_unknown_group_total",
                 "Messages of peers for a group that is not here.",
                 view -> view.pipeline().unknownGroups());

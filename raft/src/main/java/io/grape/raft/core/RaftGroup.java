@@ -87,11 +87,6 @@ public final class RaftGroup {
     }
 
     RaftGroup(
-            RaftConfig config, RaftLog log, SnapshotStore snapshots, HardState recovered, long nowNs, RaftRules rules) {
-        this(config, log, snapshots, recovered, nowNs, RaftTrace.NONE, rules);
-    }
-
-    RaftGroup(
             RaftConfig config,
             RaftLog log,
             SnapshotStore snapshots,
@@ -367,6 +362,16 @@ public final class RaftGroup {
         return gate.onNodeGone(nodeId, nowNs);
     }
 
+    /**
+     * Tells the replica that the process of a node seems to have ended: its followers need not wait for their timeout. A hint, which is
+     * safe to give wrongly, and is not heeded where leaders read by lease.
+     *
+     * @return whether that node was the leader and is given up; then {@link #nextDueNs()} has changed
+     */
+    public boolean onNodeStopped(int nodeId, long nowNs, RaftOutput out) {
+        return gate.onNodeStopped(nodeId, nowNs, out);
+    }
+
     /** Returns whether the group rests here: nothing is due, and the leader's node being heard stands for the leader. */
     @HotPath
     public boolean isHibernating() {
@@ -411,11 +416,6 @@ public final class RaftGroup {
     /** Returns the highest index known to be durable here. */
     public long durableIndex() {
         return state.durableIndex;
-    }
-
-    /** Returns the bytes of proposals that wait for commit. */
-    public long uncommittedBytes() {
-        return state.uncommittedBytes;
     }
 
     /** Returns the index of this leader's first entry; meaningful for a leader. */

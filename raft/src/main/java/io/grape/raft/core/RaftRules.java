@@ -83,6 +83,11 @@ class RaftRules {
         return true;
     }
 
+    /** Anybody can say that a port is closed, a firewall too. A lease rests on the promise not to vote, which only time ends. */
+    boolean heedsStoppedLeader(boolean leasesAreUsed) {
+        return !leasesAreUsed;
+    }
+
     /** A held entry is removed only if it truly conflicts. Paper, figure 2, AppendEntries rule 3. */
     @HotPath
     boolean conflicts(long heldTerm, long entryTerm) {

@@ -21,6 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * move the commit index say so in their documentation.
  */
 final class RaftState {
+    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
     final RaftConfig config;
     final RaftLog log;
     final RaftRules rules;
@@ -33,6 +35,7 @@ final class RaftState {
     final Lives lives;
     final RaftTrace trace;
     final ApplyPace pace;
+    final Haste haste;
 
     Role role = Role.FOLLOWER;
     RoleReason roleReason = RoleReason.START;
@@ -86,6 +89,7 @@ final class RaftState {
         this.rules = rules;
         this.trace = trace;
         this.pace = new ApplyPace(config.timing());
+        this.haste = new Haste(config.timing());
         RaftLimits limits = config.limits();
         this.term = Math.max(recovered.term(), snapshots.term());
         this.votedFor = term == recovered.term() ? recovered.votedFor() : RaftGroup.NO_NODE;
@@ -247,9 +251,42 @@ final class RaftState {
      * one that would not.
      */
     void resetElectionTimer(long nowNs) {
+        if (haste.isOn()) {
+            electionDeadlineNs = nowNs + haste.pauseNs() + Long.remainderUnsigned(nextRandom(), haste.pauseNs());
+            return;
+        }
         long timeoutNs = config.timing().electionTimeoutNs();
         long delayNs = config.timing().electionDelayNs() + (pace.isLate() ? timeoutNs : 0);
         electionDeadlineNs = nowNs + timeoutNs + delayNs + Long.remainderUnsigned(nextRandom(), timeoutNs);
+    }
+
+    /** Has the election come at once, but for those that are better suited. */
+    void beginHaste(long nowNs) {
+        electionDeadlineNs = nowNs + haste.begin(pace.isBehind());
+    }
+
+    /** Somebody leads or stands, and gets all the time that it would get otherwise. */
+    void endHaste(long nowNs) {
+        if (haste.isOn()) {
+            haste.end();
+            resetElectionTimer(nowNs);
+        }
+    }
+
+    /** Takes office: a no-op begins the term (section 8), and nothing is assumed of any peer (figure 2). */
+    void takeOffice(long nowNs) {
+        electedAlone = membership().incomingCount() == 1 && !membership().isJoint();
+        for (int i = 0; i < peers.count(); i++) {
+            peers.peer(i).reset(log.lastIndex(), config.timing().heartbeatIntervalNs(), nowNs);
+        }
+        reads.reset();
+        uncommittedBytes = 0;
+        transferTarget = RaftGroup.NO_NODE;
+        leaseGivenUp = false;
+        termStartIndex = log.lastIndex() + 1;
+        if (rules.beginsTermWithNoOp()) {
+            append(termStartIndex, term, EntryType.NO_OP.value(), NOTHING, 0, 0);
+        }
     }
 
     /**
@@ -322,6 +359,14 @@ final class RaftState {
         long confirmed = peers.reached(Measure.READ, reads.currentRound());
         while (reads.ready(confirmed)) {
             out.reads().confirmed(reads.token(), reads.index());
+            reads.remove();
+        }
+    }
+
+    /** Ends the reads of a leader that leads no longer. */
+    void failReads(RaftOutput out) {
+        while (reads.count() > 0) {
+            out.reads().failed(reads.token());
             reads.remove();
         }
     }

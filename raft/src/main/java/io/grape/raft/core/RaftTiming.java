@@ -33,6 +33,8 @@ public record RaftTiming(
     /** The longest lease: the rest of the election timeout is for clocks that differ. */
     public static final int LONGEST_LEASE_PERCENT = 90;
 
+    private static final int KNOCKS_A_HEARTBEAT = 5;
+
     /** One second, 100 ms, 20 ms, four round trips, no leases: chosen for a local network under a loaded scheduler. */
     public static final RaftTiming DEFAULT = new RaftTiming(1_000_000_000L, 100_000_000L, 20_000_000L, 4);
 
@@ -130,6 +132,11 @@ public record RaftTiming(
     /** Returns what a replica of this priority waits longer before it stands, nanoseconds. */
     public long electionDelayNs() {
         return electionTimeoutNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
+    }
+
+    /** Returns how often a leader's node is sent something while it is silent for longer than usual, nanoseconds. */
+    public long knockIntervalNs() {
+        return Math.ceilDiv(heartbeatIntervalNs, KNOCKS_A_HEARTBEAT);
     }
 
     /** Returns how long a lease holds, nanoseconds. */

@@ -10,7 +10,7 @@ public enum RoleReason {
     PRE_VOTE_WON,
     /** A quorum voted. */
     ELECTION_WON,
-    /** A quorum refused. */
+    /** A quorum refused, or a rival was let go first. */
     ELECTION_LOST,
     /** A message carried a newer term. */
     NEWER_TERM,
@@ -23,5 +23,7 @@ public enum RoleReason {
     /** The leader is no voter of the committed configuration any more. */
     REMOVED,
     /** The disk turned out to hold less than it acknowledged, or to be an old copy. */
-    EXCLUDED
+    EXCLUDED,
+    /** The process of the leader is said to have ended. */
+    LEADER_STOPPED
 }

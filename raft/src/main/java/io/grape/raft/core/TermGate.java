@@ -4,7 +4,6 @@ import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.IntroductionDecoder;
@@ -16,7 +15,6 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.quorum.VoteResult;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class TermGate {
     /** Schema version from which a node understands heartbeats in frames. */
     private static final int FRAMES_SINCE_VERSION = 2;
-
-    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     private final RaftState state;
     private final RaftPublisher publisher;
@@ -133,7 +129,9 @@ final class TermGate {
             if (state.rules.preVoteRaisesTerm() && request.term() > state.term) {
                 becomeFollower(request.term(), RaftGroup.NO_NODE, RoleReason.NEWER_TERM, nowNs, out);
             }
-            voteRequests.onPreVote(request, nowNs, out);
+            if (voteRequests.onPreVote(request, nowNs, out) && state.role == Role.PRE_CANDIDATE) {
+                becomeFollower(state.term, RaftGroup.NO_NODE, RoleReason.ELECTION_LOST, nowNs, out);
+            }
             return;
         }
         if (request.term() > state.term) {
@@ -265,6 +263,18 @@ final class TermGate {
         return hibernation.onNodeGone(nodeId, nowNs);
     }
 
+    boolean onNodeStopped(int nodeId, long nowNs, RaftOutput out) {
+        boolean isHeeded = state.role == Role.FOLLOWER
+                && state.leaderNodeId == nodeId
+                && nodeId != RaftGroup.NO_NODE
+                && state.rules.heedsStoppedLeader(state.config.timing().leasePercent() > 0);
+        if (isHeeded) {
+            state.beginHaste(nowNs);
+            becomeFollower(state.term, RaftGroup.NO_NODE, RoleReason.LEADER_STOPPED, nowNs, out);
+        }
+        return isHeeded;
+    }
+
     /** Lets time pass: elections, and the end of a leader that hears no quorum. */
     @HotPath
     void tick(long nowNs, RaftOutput out) {
@@ -288,6 +298,7 @@ final class TermGate {
     }
 
     private void seekElection(long nowNs, RaftOutput out) {
+        state.haste.onAttempt();
         state.resetElectionTimer(nowNs);
         if (state.maySeekElection()) {
             become(Role.PRE_CANDIDATE, state.term, RaftGroup.NO_NODE, RoleReason.ELECTION_TIMEOUT, nowNs, out);
@@ -314,23 +325,9 @@ final class TermGate {
         }
     }
 
-    /** Takes office: a no-op begins the term (section 8), and nothing is assumed of any peer (figure 2). */
     private void lead(long nowNs, RaftOutput out) {
         become(Role.LEADER, state.term, state.config.nodeId(), RoleReason.ELECTION_WON, nowNs, out);
-        Membership membership = state.membership();
-        state.electedAlone = membership.incomingCount() == 1 && !membership.isJoint();
-        for (int i = 0; i < state.peers.count(); i++) {
-            Progress peer = state.peers.peer(i);
-            peer.reset(state.log.lastIndex(), state.config.timing().heartbeatIntervalNs(), nowNs);
-        }
-        state.reads.reset();
-        state.uncommittedBytes = 0;
-        state.transferTarget = RaftGroup.NO_NODE;
-        state.leaseGivenUp = false;
-        state.termStartIndex = state.log.lastIndex() + 1;
-        if (state.rules.beginsTermWithNoOp()) {
-            state.append(state.termStartIndex, state.term, EntryType.NO_OP.value(), NOTHING, 0, 0);
-        }
+        state.takeOffice(nowNs);
     }
 
     private void becomeFollower(long term, int leader, RoleReason reason, long nowNs, RaftOutput out) {
@@ -342,8 +339,11 @@ final class TermGate {
         assert term >= state.term : "a term never falls";
         assert role != Role.LEADER || state.role == Role.CANDIDATE : "only a candidate becomes leader";
         hibernation.end(nowNs);
+        if (term > state.term || leader != RaftGroup.NO_NODE) {
+            state.endHaste(nowNs);
+        }
         if (state.role == Role.LEADER && role != Role.LEADER) {
-            failReads(out);
+            state.failReads(out);
         }
         if (role != state.role) {
             out.roleHasChanged();
@@ -430,13 +430,6 @@ final class TermGate {
         }
         if (state.rules.leavesJointConfiguration()) {
             membershipChange.leaveJoint(nowNs);
-        }
-    }
-
-    private void failReads(RaftOutput out) {
-        while (state.reads.count() > 0) {
-            out.reads().failed(state.reads.token());
-            state.reads.remove();
         }
     }
 }

@@ -19,15 +19,38 @@ final class VoteRequestHandler {
         this.publisher = publisher;
     }
 
-    /** Promises a vote, or refuses. Changes no state, so that it can neither disturb a term nor be owed to the disk. */
-    void onPreVote(VoteRequestDecoder request, long nowNs, RaftOutput out) {
+    /**
+     * Promises a vote, or refuses. Changes neither term nor vote, so that it can neither disturb a leader nor be owed to the disk.
+     *
+     * @return whether this replica is in {@link Haste} and lets the candidate go first, so that its own pre-votes must not count any more
+     */
+    boolean onPreVote(VoteRequestDecoder request, long nowNs, RaftOutput out) {
         int candidate = request.sourceNodeId();
         if (state.leaderIsAlive(nowNs) && request.term() > state.term) {
             state.counters.sticky++;
-            return;
+            return false;
         }
         boolean granted = request.term() > state.term && isUpToDate(request);
-        publisher.voteReply(out.sendNow(), candidate, granted ? request.term() : state.term, granted, true);
+        boolean isRival = state.haste.isOn() && request.term() == state.term + 1;
+        // Who could have the promise and is only to wait gets no answer, as one that asks while a leader lives.
+        boolean isPassedOver = isRival && granted && goesBefore(request);
+        if (!isPassedOver) {
+            publisher.voteReply(out.sendNow(), candidate, granted ? request.term() : state.term, granted, true);
+        }
+        boolean givesWay = isRival && granted && !isPassedOver;
+        if (givesWay) {
+            state.resetElectionTimer(nowNs);
+        } else if (isRival) {
+            // It has given the leader up too, which it may not have when it was asked last.
+            state.electionDeadlineNs = nowNs;
+        }
+        return givesWay;
+    }
+
+    private boolean goesBefore(VoteRequestDecoder rival) {
+        return state.role == Role.PRE_CANDIDATE
+                && !isNewer(rival)
+                && Haste.goesBefore(state.config.nodeId(), rival.sourceNodeId(), state.config.groupId());
     }
 
     /** Gives the vote of this term, or refuses it. */

@@ -250,7 +250,11 @@ public final class ConsensusAgent implements Agent {
             counters.countUnknownGroup();
             return;
         }
-        groups.at(slot).group.step(message, offset, length, nowNs, output);
+        RaftGroup group = groups.at(slot).group;
+        group.step(message, offset, length, nowNs, output);
+        if (RaftRoute.isFrom(group.leaderNodeId(), message, offset, length)) {
+            frames.onLeaderHeard(group.leaderNodeId(), nowNs);
+        }
         dirty.add(slot);
     }
 
@@ -302,7 +306,7 @@ public final class ConsensusAgent implements Agent {
     @HotPath
     private void tick() {
         wheel.advance(nowNs, due);
-        frames.tick(dirty, nowNs);
+        frames.tick(dirty, nowNs, output);
         for (int i = 0; i < due.count(); i++) {
             int slot = due.get(i);
             groups.at(slot).group.tick(nowNs, output);

@@ -11,6 +11,8 @@ import io.grape.raft.core.liveness.BeatList;
 import io.grape.raft.core.liveness.BeatPublisher;
 import io.grape.raft.core.liveness.FrameSink;
 import io.grape.raft.core.liveness.NodeLiveness;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the heartbeats of all groups as one frame a peer and the answers to a peer's frame as one frame; and, while groups
@@ -22,11 +24,15 @@ import io.grape.raft.core.liveness.NodeLiveness;
  * <p>Thread: the pipeline. Allocates nothing but when a peer is seen for the first time.
  */
 final class NodeFrames {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFrames.class);
+
     private final GroupTable groups;
     private final BeatPublisher publisher;
     private final PipelineCounters counters;
     private final FrameSink sink;
     private final NodeLiveness liveness;
+    private final LeaderWatch leaders;
+    private final BeatList noBeats = new BeatList();
     private final BeatAdapter adapter = new BeatAdapter();
     private final boolean[] restsAsLeader;
     private int restingLed;
@@ -40,6 +46,7 @@ final class NodeFrames {
         this.publisher = new BeatPublisher(groups.nodeId(), first.incarnation(), first.diskId());
         this.counters = counters;
         this.liveness = new NodeLiveness(timing.electionTimeoutNs(), timing.heartbeatIntervalNs());
+        this.leaders = new LeaderWatch(timing, sender);
         this.restsAsLeader = new boolean[groups.count()];
         this.sink = (nodeId, frame, offset, length) -> {
             if (!sender.send(nodeId, frame, offset, length)) {
@@ -51,10 +58,19 @@ final class NodeFrames {
     /** Takes a frame; the groups that wake because its sender began another life are marked. */
     @HotPath
     void onFrame(BeatAdapter frame, SlotSet dirty, long nowNs) {
-        isPrompted |= !frame.isAnswer();
+        if (!frame.isAnswer()) {
+            isPrompted = true;
+            leaders.heard(frame.sourceNodeId(), nowNs);
+        }
         if (liveness.heard(frame, nowNs)) {
             wakeFor(frame.sourceNodeId(), dirty, nowNs);
         }
+    }
+
+    /** The leader of a group has sent a message of that group alone. */
+    @HotPath
+    void onLeaderHeard(int nodeId, long nowNs) {
+        leaders.heard(nodeId, nowNs);
     }
 
     /** Returns the reader of what comes in. */
@@ -62,13 +78,35 @@ final class NodeFrames {
         return adapter;
     }
 
-    /** Wakes the groups that rely on a node which is not heard any more. */
+    /** Wakes the groups that rely on a node which is not heard any more, and tells those whose leader has stopped. */
     @HotPath
-    void tick(SlotSet dirty, long nowNs) {
+    void tick(SlotSet dirty, long nowNs, RaftOutput output) {
+        for (int i = 0; i < leaders.count(); i++) {
+            LeaderWatch.Finding finding = leaders.look(i, nowNs);
+            if (finding == LeaderWatch.Finding.KNOCK) {
+                counters.countFrames(publisher.answers(noBeats, leaders.nodeId(i), true, sink));
+            } else if (finding == LeaderWatch.Finding.STOPPED) {
+                giveUp(leaders.nodeId(i), dirty, nowNs, output);
+            }
+        }
         for (int i = 0; i < liveness.count(); i++) {
             if (liveness.takeLost(i, nowNs)) {
                 wakeFor(liveness.nodeId(i), dirty, nowNs);
             }
+        }
+    }
+
+    private void giveUp(int nodeId, SlotSet dirty, long nowNs, RaftOutput output) {
+        int led = 0;
+        for (int slot = 0; slot < groups.count(); slot++) {
+            if (groups.at(slot).group.onNodeStopped(nodeId, nowNs, output)) {
+                dirty.add(slot);
+                led++;
+            }
+        }
+        if (led > 0) {
+            counters.countStoppedLeader();
+            LOG.info("node={} member={} has closed its port; electing for groups={}", groups.nodeId(), nodeId, led);
         }
     }
 

@@ -5,10 +5,21 @@ import org.agrona.DirectBuffer;
 /** The way to the other members. Raft repeats what gets lost, so a message that cannot leave now is counted and dropped. */
 @FunctionalInterface
 public interface PeerSender {
+    /** {@link #refusals}: the node is not known, or this network does not tell. */
+    long UNTOLD = -1;
+
     /**
      * Sends one message. Thread: the pipeline. Must neither block nor allocate.
      *
      * @return false when the message could not leave
      */
     boolean send(int nodeId, DirectBuffer message, int offset, int length);
+
+    /**
+     * Returns how often the host of a node has answered that nobody listens at the node's port, or {@link #UNTOLD}. Thread: the
+     * pipeline. Must neither block nor allocate.
+     */
+    default long refusals(int nodeId) {
+        return UNTOLD;
+    }
 }

@@ -15,6 +15,7 @@ public final class PipelineCounters {
     private volatile long visits;
     private volatile long frames;
     private volatile long malformedFrames;
+    private volatile long stoppedLeaders;
 
     /** Returns commands that became log entries. */
     public long proposals() {
@@ -69,6 +70,16 @@ public final class PipelineCounters {
     /** Returns frames of heartbeats or answers that could not be read. */
     public long malformedFrames() {
         return malformedFrames;
+    }
+
+    /** Returns how often a node that led groups was given up before their timeout, because its port was closed. */
+    public long stoppedLeaders() {
+        return stoppedLeaders;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    void countStoppedLeader() {
+        stoppedLeaders++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer

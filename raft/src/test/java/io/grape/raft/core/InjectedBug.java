@@ -258,6 +258,12 @@ enum InjectedBug {
             return true;
         }
     }),
+    CLOSED_PORT_ENDS_THE_PROMISE_OF_A_LEASE(40, new RaftRules() {
+        @Override
+        boolean heedsStoppedLeader(boolean leasesAreUsed) {
+            return true;
+        }
+    }),
     /** The ancestor cleared its vote inside a term. */
     TWO_VOTES_IN_A_TERM(0, new RaftRules() {
         @Override

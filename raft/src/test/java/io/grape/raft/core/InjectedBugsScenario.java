@@ -15,7 +15,11 @@ import org.junit.jupiter.api.Test;
 /** Puts every known bug back, one at a time, and asks who notices: the test of its row, and the seeded schedules. */
 class InjectedBugsScenario {
     private static final List<Supplier<PitfallTests>> PITFALL_TESTS = List.of(
-            RaftPitfallsTest::new, MembershipPitfallsTest::new, HibernationPitfallsTest::new, LivesPitfallsTest::new);
+            RaftPitfallsTest::new,
+            MembershipPitfallsTest::new,
+            HibernationPitfallsTest::new,
+            LivesPitfallsTest::new,
+            StoppedLeaderTest::new);
 
     private static final int SEEDS = Integer.getInteger("grape.raft.bugSeeds", 4);
 

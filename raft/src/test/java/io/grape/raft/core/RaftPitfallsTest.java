@@ -267,10 +267,10 @@ class RaftPitfallsTest extends PitfallTests {
             last = index;
         }
         assertThat(index).isEqualTo(RaftGroup.BACK_PRESSURE);
-        assertThat(leader.group.uncommittedBytes()).isBetween(60_000L, 65_536L);
+        assertThat(leader.group.state().uncommittedBytes).isBetween(60_000L, 65_536L);
         leader.durable();
         leader.accepted(1, last, 2);
-        assertThat(leader.group.uncommittedBytes()).isZero();
+        assertThat(leader.group.state().uncommittedBytes).isZero();
         assertThat(leader.propose(1000)).isEqualTo(last + 1);
     }
 

@@ -53,6 +53,26 @@ class RandomFaultsScenario {
         assertThat(committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
     }
 
+    @ParameterizedTest(name = "nodes={0}, first voters={1}, leases={2}")
+    @CsvSource({"3, 3, false", "5, 3, false", "5, 5, false", "3, 3, true"})
+    void safetyHoldsWhileLivingLeadersAreSaidToHaveStopped(int size, int voters, boolean leases) {
+        long committed = 0;
+        for (long seed = 1; seed <= SEEDS / 2; seed++) {
+            SimCluster cluster =
+                    new SimCluster(size, voters, leases ? SimCluster.LEASES : SimCluster.TIMING, seed, RaftRules.PAPER);
+            try {
+                cluster.faults(SimFaults.RUMOURS);
+                cluster.runWithLoad(1_500);
+                cluster.heal();
+                cluster.makeProgress();
+                committed += cluster.checker.committed();
+            } catch (RuntimeException | AssertionError e) {
+                fail("nodes=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
+            }
+        }
+        assertThat(committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
+    }
+
     @ParameterizedTest(name = "nodes={0}, first voters={1}")
     @CsvSource({"4, 1", "5, 3", "7, 3"})
     void safetyHoldsWhileMembersLeadersAndSnapshotsChange(int size, int voters) {

@@ -194,6 +194,12 @@ final class SimCluster {
                 default -> healNetwork();
             }
         }
+        if (faults.rumour() > 0 && chance(faults.rumour())) {
+            SimReplica told = replicas.get(random.nextInt(replicas.size()));
+            if (told.up) {
+                told.batch(nowNs, g -> g.onNodeStopped(g.leaderNodeId(), nowNs, told.out));
+            }
+        }
     }
 
     /** Something that an operator or a timer would do. */

@@ -68,7 +68,7 @@ final class TestReplica {
         this.out = new RaftOutput(inFrames);
         this.config = config;
         this.rules = rules;
-        group = new RaftGroup(config, log, snapshots, HardState.NEW, 0, rules);
+        group = new RaftGroup(config, log, snapshots, HardState.NEW, 0, RaftTrace.NONE, rules);
     }
 
     static RaftConfig configOf(int size, RaftTiming timing) {
@@ -82,14 +82,14 @@ final class TestReplica {
         }
         log.hardState(hardState.term(), hardState.votedFor(), hardState.commitIndex());
         log.force(log.stagedCount());
-        group = new RaftGroup(config, log, snapshots, hardState, nowNs, rules);
+        group = new RaftGroup(config, log, snapshots, hardState, nowNs, RaftTrace.NONE, rules);
         return this;
     }
 
     /** Comes back with what was durable. */
     void restart() {
         log.crash(0);
-        group = new RaftGroup(config, log, snapshots, log.recovered(), nowNs, rules);
+        group = new RaftGroup(config, log, snapshots, log.recovered(), nowNs, RaftTrace.NONE, rules);
     }
 
     /** Makes this replica the leader of the next term, with its vote and no-op durable. */

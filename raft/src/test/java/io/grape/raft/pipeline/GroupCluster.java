@@ -26,6 +26,9 @@ final class GroupCluster implements AutoCloseable {
     private final boolean[] cut;
     private final int[] lives;
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[512]);
+    private final long[] refusals;
+    private boolean tellsOfClosedPorts;
+    private boolean cutLinksRefuse;
     private long frames;
     private long nowNs;
     private long pauseNs;
@@ -36,6 +39,7 @@ final class GroupCluster implements AutoCloseable {
         this.directory = directory;
         this.members = IntStream.range(0, size).boxed().toList();
         this.cut = new boolean[size * size];
+        this.refusals = new long[size * size];
         this.lives = new int[size];
         for (int id : members) {
             nodes.add(null);
@@ -45,7 +49,17 @@ final class GroupCluster implements AutoCloseable {
 
     /** Starts a node over what its directory holds. */
     void start(int id) {
-        PeerSender sender = (to, message, offset, length) -> deliver(id, to, message, offset, length);
+        PeerSender sender = new PeerSender() {
+            @Override
+            public boolean send(int to, DirectBuffer message, int offset, int length) {
+                return deliver(id, to, message, offset, length);
+            }
+
+            @Override
+            public long refusals(int to) {
+                return tellsOfClosedPorts ? refusals[id * members.size() + to] : UNTOLD;
+            }
+        };
         nodes.set(
                 id,
                 new GroupNode(
@@ -72,13 +86,21 @@ final class GroupCluster implements AutoCloseable {
     private boolean deliver(int from, int to, DirectBuffer message, int offset, int length) {
         frames++;
         GroupNode target = nodes.get(to);
-        if (target == null || cut[from * members.size() + to]) {
+        int link = from * members.size() + to;
+        if (target == null || cut[link]) {
+            refusals[link] += !cut[link] || cutLinksRefuse ? 1 : 0;
             return true;
         }
         if (FrameCheck.check(message, offset, length) != ErrorCode.OK) {
             throw new AssertionError("node " + from + " sent a malformed frame");
         }
         return target.inbound.offerRaft(0, message, offset, length);
+    }
+
+    /** From now on senders hear of frames that found no process, and perhaps the same of those that a cut link lost. */
+    void tellOfClosedPorts(boolean ofCutLinksToo) {
+        tellsOfClosedPorts = true;
+        cutLinksRefuse = ofCutLinksToo;
     }
 
     /** Ends a node; what was not forced is whatever the files hold. */

@@ -155,6 +155,13 @@ class ManyGroupsTest {
                     InstallSnapshotReplyDecoder.groupIdEncodingOffset()
                 })
                 .containsOnly(0);
+        assertThat(new int[] {
+                    AppendEntriesDecoder.sourceNodeIdEncodingOffset(),
+                    TimeoutNowDecoder.sourceNodeIdEncodingOffset(),
+                    InstallSnapshotDecoder.sourceNodeIdEncodingOffset()
+                })
+                .as("and what leaders send goes on with theirs")
+                .containsOnly(Integer.BYTES);
     }
 
     @Test

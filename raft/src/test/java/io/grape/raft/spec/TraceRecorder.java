@@ -172,7 +172,10 @@ public final class TraceRecorder {
                     open("candidate", Map.of("transfer", reason == RoleReason.TRANSFER ? "TRUE" : "FALSE"), null);
                 case LEADER -> open("leader", Map.of(), null);
                 case FOLLOWER -> {
-                    if (reason != RoleReason.NEWER_TERM && reason != RoleReason.LEADER_HEARD) {
+                    // The specification does not say whom a follower follows.
+                    if (reason != RoleReason.NEWER_TERM
+                            && reason != RoleReason.LEADER_HEARD
+                            && reason != RoleReason.LEADER_STOPPED) {
                         open("stepDown", Map.of(), null);
                     }
                 }

@@ -120,8 +120,7 @@ final class NodeProcess {
         ring = new InboundRing(settings.ringSlots(), settings.ringBytes());
         OneToOneRingBuffer queries = new OneToOneRingBuffer(new UnsafeBuffer(
                 ByteBuffer.allocateDirect(NodeSettings.QUERY_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
-        PipelinePorts ports =
-                new PipelinePorts(streams::sendToPeer, new RequestReplies(replies(registry), queries), in.clock());
+        PipelinePorts ports = new PipelinePorts(streams, new RequestReplies(replies(registry), queries), in.clock());
         GroupTable table = GroupTable.of(
                 journal,
                 groups.stream().map(SimGroup::raft).toList(),
@@ -247,7 +246,7 @@ final class NodeProcess {
         RequestScope scope = new RequestScope(
                 NodeSettings.LIMITS, NodeSettings.RAFT.maxUncommittedBytes(), NodeSettings.CLIENT_EXPIRY_MS);
         return new Ingress(way, ring, sessions, replies(registry), hosted, in.clock(), scope)
-                .agent(NodeSettings.HANDOFF, streams::sendToPeer, new MoveSaboteur(hosted, ring, defect));
+                .agent(NodeSettings.HANDOFF, streams, new MoveSaboteur(hosted, ring, defect));
     }
 
     /** Runs one agent for one turn. */

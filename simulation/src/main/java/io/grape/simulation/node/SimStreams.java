@@ -1,5 +1,6 @@
 package io.grape.simulation.node;
 
+import io.grape.raft.pipeline.PeerSender;
 import io.grape.simulation.world.VirtualNetwork;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
@@ -10,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** One process's streams on the virtual network: two queues in, and a way out. */
-public final class SimStreams implements NodeStreams {
+public final class SimStreams implements NodeStreams, PeerSender {
     /** Raft messages between nodes. */
     public static final int RAFT = 1;
 
@@ -42,7 +43,13 @@ public final class SimStreams implements NodeStreams {
         (channel == RAFT ? raft : ingress).add(bytes);
     }
 
-    boolean sendToPeer(int peer, DirectBuffer buffer, int offset, int length) {
+    @Override
+    public long refusals(int peer) {
+        return network.refuses() ? network.refusals(nodeId, peer) : UNTOLD;
+    }
+
+    @Override
+    public boolean send(int peer, DirectBuffer buffer, int offset, int length) {
         network.send(nodeId, peer, RAFT, buffer, offset, length);
         return true;
     }

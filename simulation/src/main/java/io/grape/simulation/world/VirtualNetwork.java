@@ -36,7 +36,27 @@ public final class VirtualNetwork {
         }
     }
 
+    /** Which lost packets their sender is told of, as by ICMP. */
+    public enum Refusing {
+        /** A firewall drops such news. */
+        NEVER,
+        /** Those that reach a machine without a process. */
+        CLOSED_PORTS,
+        /** Those too that are sent into a cut link: a firewall says that the port of a living process is closed. */
+        CUT_LINKS_TOO;
+
+        /** Every other seed tells of closed ports, and every other of those also lies. */
+        public static Refusing ofSeed(long seed) {
+            return switch (Math.floorMod(seed, 4)) {
+                case 1 -> CLOSED_PORTS;
+                case 3 -> CUT_LINKS_TOO;
+                default -> NEVER;
+            };
+        }
+    }
+
     private static final class Link {
+        private long refusals;
         private boolean isCut;
         private int stream;
         private long lastDeliveryNs;
@@ -48,6 +68,7 @@ public final class VirtualNetwork {
     private final PriorityQueue<Packet> inTransit = new PriorityQueue<>();
     private final Long2ObjectHashMap<Link> links = new Long2ObjectHashMap<>();
     private LinkQuality quality = LinkQuality.GOOD;
+    private Refusing refusing = Refusing.NEVER;
     private long nextOrdinal;
     private long sent;
     private long delivered;
@@ -79,6 +100,28 @@ public final class VirtualNetwork {
     /** Sets the quality of one link; null for that of all. */
     public void quality(int from, int to, @Nullable LinkQuality newQuality) {
         link(from, to).quality = newQuality;
+    }
+
+    /** Says which losses senders are told of. */
+    public void refusing(Refusing newRefusing) {
+        refusing = newRefusing;
+    }
+
+    /** Returns whether senders are ever told of a loss. */
+    public boolean refuses() {
+        return refusing != Refusing.NEVER;
+    }
+
+    /** A packet has found no process; the news needs the way back. */
+    public void onClosedPort(int from, int to) {
+        if (refuses() && !isCut(to, from)) {
+            link(from, to).refusals++;
+        }
+    }
+
+    /** Returns how many packets of a link were refused. */
+    public long refusals(int from, int to) {
+        return link(from, to).refusals;
     }
 
     /** Cuts or mends a link. */
@@ -118,6 +161,9 @@ public final class VirtualNetwork {
         sent++;
         Link link = link(from, to);
         LinkQuality current = link.quality == null ? quality : link.quality;
+        if (link.isCut && refusing == Refusing.CUT_LINKS_TOO) {
+            link.refusals++;
+        }
         if (link.isCut || happens(current.lostPerMille())) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.grape.transport.driver;
 
 import io.aeron.Aeron;
+import io.aeron.Publication;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
@@ -58,6 +60,7 @@ public final class DriverHandle implements AutoCloseable {
     private final @Nullable SocketWait sockets;
     private final ResolverWait resolver;
     private final RingBuffer commands;
+    private final ClosedPorts closedPorts;
 
     /** How the threads of a driver wait. */
     private record Waits(WakeableIdle idle, @Nullable SocketWait sockets, ResolverWait resolver) {
@@ -67,8 +70,10 @@ public final class DriverHandle implements AutoCloseable {
         }
     }
 
-    private DriverHandle(@Nullable MediaDriver driver, Aeron aeron, Path directory, Waits waits) {
+    private DriverHandle(
+            @Nullable MediaDriver driver, Aeron aeron, Path directory, Waits waits, ClosedPorts closedPorts) {
         this.driver = driver;
+        this.closedPorts = closedPorts;
         this.sockets = waits.sockets();
         this.resolver = waits.resolver();
         this.commands = aeron.context().toDriverBuffer();
@@ -139,7 +144,11 @@ public final class DriverHandle implements AutoCloseable {
             }
             // Nobody here idles with it, so that to wake it does nothing.
             return new DriverHandle(
-                    null, connect(directory, EXTERNAL_TIMEOUT_MS, null), directory, Waits.of(config, null));
+                    null,
+                    connect(directory, EXTERNAL_TIMEOUT_MS, null),
+                    directory,
+                    Waits.of(config, null),
+                    new ClosedPorts());
         }
         Path directory = config.directory();
         if (directory == null) {
@@ -156,10 +165,11 @@ public final class DriverHandle implements AutoCloseable {
         MediaDriver driver = null;
         try {
             Waits waits = Waits.of(config, sockets);
-            driver = launch(config, directory, waits);
+            ClosedPorts ports = new ClosedPorts();
+            driver = launch(config, directory, waits, ports);
             AgentInvoker invoker = driver.sharedAgentInvoker();
             AgentInvoker awaited = invoker == null ? null : waits.resolver().awaited(invoker, errorHandler());
-            return new DriverHandle(driver, connect(directory, EMBEDDED_TIMEOUT_MS, awaited), directory, waits);
+            return new DriverHandle(driver, connect(directory, EMBEDDED_TIMEOUT_MS, awaited), directory, waits, ports);
         } catch (RuntimeException failed) {
             CloseHelper.quietCloseAll(driver, sockets);
             throw failed;
@@ -174,7 +184,7 @@ public final class DriverHandle implements AutoCloseable {
         return directory;
     }
 
-    private static MediaDriver launch(DriverConfig config, Path directory, Waits waits) {
+    private static MediaDriver launch(DriverConfig config, Path directory, Waits waits, ClosedPorts ports) {
         SocketWait sockets = waits.sockets();
         int receiveLength = socketBufferLength(RMEM_MAX, config.socketBufferLength());
         MediaDriver.Context context = new MediaDriver.Context()
@@ -197,8 +207,10 @@ public final class DriverHandle implements AutoCloseable {
                 .clientLivenessTimeoutNs(EMBEDDED_LIVENESS_NS)
                 .publicationUnblockTimeoutNs(EMBEDDED_UNBLOCK_NS)
                 .errorHandler(errorHandler());
-        if (sockets != null) {
-            sockets.watch(context);
+        if (sockets == null) {
+            ports.watch(context);
+        } else {
+            sockets.watch(context, ports);
         }
         try {
             return MediaDriver.launch(context);
@@ -313,6 +325,14 @@ public final class DriverHandle implements AutoCloseable {
     /** Returns how the driver's thread waits, for other threads that send; nobody idles with it if the driver is external. */
     public WakeableIdle idle() {
         return idle;
+    }
+
+    /**
+     * Returns what tells how often the host that a publication sends to has answered that nobody listens at that port. It stays 0 with an
+     * external driver, and over shared memory.
+     */
+    public LongSupplier refusalsOf(Publication publication) {
+        return closedPorts.refusals(publication.channelStatusId());
     }
 
     /** Returns where the driver's files lie. */

@@ -3,7 +3,6 @@ package io.grape.transport.driver;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
-import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.HotPath;
@@ -63,8 +62,9 @@ final class SocketWait implements AutoCloseable {
     }
 
     /** Lets a driver that is about to start add each socket that it opens. */
-    void watch(MediaDriver.Context context) {
-        context.receiveChannelEndpointSupplier(Receiving::new).sendChannelEndpointSupplier(Sending::new);
+    void watch(MediaDriver.Context context, ClosedPorts ports) {
+        context.receiveChannelEndpointSupplier(Receiving::new)
+                .sendChannelEndpointSupplier((channel, status, same) -> new Sending(ports, channel, status, same));
     }
 
     private void add(DatagramChannel channel, Object endpoint) {
@@ -185,14 +185,14 @@ final class SocketWait implements AutoCloseable {
     }
 
     /** A socket on which receivers say how far they are and what they miss. */
-    private final class Sending extends SendChannelEndpoint {
+    private final class Sending extends ClosedPorts.Endpoint {
         private final NanoClock clock;
         private boolean isReady;
         private long lookedNs;
         private long waitsSeen;
 
-        Sending(UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
-            super(channel, statusIndicator, context);
+        Sending(ClosedPorts ports, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
+            super(ports, channel, statusIndicator, context);
             this.clock = context.senderCachedNanoClock();
         }
 

@@ -1,0 +1,134 @@
+package io.grape.raft.pipeline;
+
+import static io.grape.raft.pipeline.GroupCluster.MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.raft.core.RaftTiming;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pipelines on a network that tells of closed ports, in virtual time. The timeout is 200 ms, a heartbeat 40. */
+class LeaderWatchTest {
+    private static final int SLOT = 0;
+
+    @TempDir
+    Path directory;
+
+    private GroupCluster settled(int groups, RaftTiming timing, boolean cutLinksRefuse) throws Exception {
+        GroupCluster cluster = new GroupCluster(3, groups, timing, directory);
+        cluster.tellOfClosedPorts(cutLinksRefuse);
+        cluster.awaitLeaders(3_000);
+        cluster.run(1_000);
+        return cluster;
+    }
+
+    private static GroupNode leader(GroupCluster cluster) {
+        return Objects.requireNonNull(cluster.leaderOf(SLOT));
+    }
+
+    private static long stoppedLeaders(GroupCluster cluster) {
+        return cluster.living().stream()
+                .mapToLong(node -> node.consensus.counters().stoppedLeaders())
+                .sum();
+    }
+
+    private static void write(GroupCluster cluster, int ms) throws Exception {
+        for (int at = 0; at < ms; at++) {
+            cluster.propose(SLOT, 64);
+            cluster.run(1);
+        }
+    }
+
+    @ParameterizedTest(name = "groups rest: {0}")
+    @ValueSource(booleans = {false, true})
+    void allIdleGroupsOfAKilledNodeAreLedAgainWithinTwoHeartbeats(boolean rest) throws Exception {
+        try (GroupCluster cluster = settled(64, GroupNode.TIMING.withHibernationAfter(rest ? 100 * MS : 0), false)) {
+            assertThat(leader(cluster).consensus.allRest()).isEqualTo(rest);
+            cluster.kill(leader(cluster).nodeId);
+            assertThat(cluster.awaitLeaders(3_000)).isLessThan(80);
+            assertThat(stoppedLeaders(cluster)).as("once by each follower").isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aLeaderThatWasBusyIsMissedSoonerThanAHeartbeat() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING, false)) {
+            write(cluster, 500);
+            cluster.kill(leader(cluster).nodeId);
+            assertThat(cluster.awaitLeaders(3_000)).isLessThan(25);
+        }
+    }
+
+    @Test
+    void aPausedLeaderIsKnockedAtAndKeepsItsOffice() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING, false)) {
+            write(cluster, 500);
+            GroupNode leader = leader(cluster);
+            long term = leader.groups.at(SLOT).status().term();
+            leader.pausedUntilNs = cluster.nowNs() + 150 * MS;
+            long before = cluster.frames();
+            cluster.run(149);
+            assertThat(cluster.frames() - before)
+                    .as("knocks of two, 8 ms apart")
+                    .isBetween(30L, 44L);
+            cluster.run(500);
+            assertThat(leader.leads(SLOT)).isTrue();
+            assertThat(leader.groups.at(SLOT).status().term()).isEqualTo(term);
+        }
+    }
+
+    @Test
+    void aFirewallThatRefusesOneDirectionUnseatsNobody() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING, true)) {
+            GroupNode leader = leader(cluster);
+            cluster.cut((leader.nodeId + 1) % 3, leader.nodeId, true);
+            cluster.run(2_000);
+            assertThat(stoppedLeaders(cluster)).isZero();
+            assertThat(leader.leads(SLOT)).isTrue();
+        }
+    }
+
+    @Test
+    void oneFollowerThatIsWronglyToldUnseatsNobody() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING, true)) {
+            GroupNode leader = leader(cluster);
+            long term = leader.groups.at(SLOT).status().term();
+            int follower = (leader.nodeId + 1) % 3;
+            cluster.cut(follower, leader.nodeId, true);
+            cluster.cut(leader.nodeId, follower, true);
+            cluster.run(2_000);
+            assertThat(stoppedLeaders(cluster)).isEqualTo(1);
+            assertThat(leader.leads(SLOT)).isTrue();
+            assertThat(leader.groups.at(SLOT).status().term()).isEqualTo(term);
+        }
+    }
+
+    @Test
+    void withLeasesTheTimeoutIsWaitedFor() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING.withLease(80), false)) {
+            write(cluster, 500);
+            cluster.kill(leader(cluster).nodeId);
+            assertThat(cluster.awaitLeaders(3_000)).isGreaterThan(195);
+        }
+    }
+
+    @Test
+    void nobodyKnocksInSteadyStateNorForLongAtANodeThatLeadsNoLonger() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING, false)) {
+            GroupNode old = leader(cluster);
+            GroupNode wanted = cluster.node((old.nodeId + 1) % 3);
+            cluster.living().forEach(node -> node.consensus.placement().prefer(GroupNode.groupId(SLOT), wanted.nodeId));
+            cluster.run(5_000);
+            assertThat(wanted.leads(SLOT)).isTrue();
+            long before = cluster.frames();
+            cluster.run(1_000);
+            assertThat(cluster.frames() - before)
+                    .as("25 heartbeats to two followers, and their answers")
+                    .isEqualTo(100);
+        }
+    }
+}
