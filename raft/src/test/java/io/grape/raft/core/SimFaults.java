@@ -11,12 +11,8 @@ record SimFaults(
         int admin,
         int wipe,
         int rumour) {
-    SimFaults(int loss, int duplicate, int maxDelayMs, int crash, int partition, int maxForceMs, int admin, int wipe) {
-        this(loss, duplicate, maxDelayMs, crash, partition, maxForceMs, admin, wipe, 0);
-    }
-
     SimFaults(int loss, int duplicate, int maxDelayMs, int crash, int partition, int maxForceMs, int admin) {
-        this(loss, duplicate, maxDelayMs, crash, partition, maxForceMs, admin, 0);
+        this(loss, duplicate, maxDelayMs, crash, partition, maxForceMs, admin, 0, 0);
     }
 
     static final SimFaults NONE = new SimFaults(0, 0, 1, 0, 0, 1, 0);
@@ -24,7 +20,7 @@ record SimFaults(
     /** Less loss, so that snapshots, changes of members and transfers come to their end, and many of them. */
     static final SimFaults BUSY = new SimFaults(20, 20, 8, 2, 3, 5, 40);
     /** Disks are lost one at a time, and an operator replaces their nodes. */
-    static final SimFaults WIPES = new SimFaults(30, 20, 8, 4, 4, 5, 0, 30);
+    static final SimFaults WIPES = new SimFaults(30, 20, 8, 4, 4, 5, 0, 30, 0);
     /** As {@link #BUSY}, and followers are told all the time that their leader has stopped, mostly without reason. */
     static final SimFaults RUMOURS = new SimFaults(20, 20, 8, 2, 3, 5, 40, 0, 80);
     /** Crashes all the time over slow disks. */
