@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.raft.journal.segment.SegmentPool;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,9 +67,14 @@ class JournalFaultTest {
     }
 
     @Test
+    @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
     void fullDiskRefusesTheRollAndSpaceComesBackWithoutAHand() {
         try (Journal journal = Journals.open(directory, files)) {
             GroupLog log = journal.group(1);
+            // The spare segment is made in the background, and counted on below.
+            while (journal.supply() != SegmentPool.Supply.READY) {
+                Thread.onSpinWait();
+            }
             files.usableBytes = 1000;
             FaultException refused = fillUntilRefused(journal, log);
             assertThat(refused.severity()).isEqualTo(Severity.RETRY);
