@@ -28,8 +28,7 @@ final class Haste {
     long begin(boolean isBehind) {
         pauseNs = timing.knockIntervalNs();
         long intervalNs = timing.heartbeatIntervalNs();
-        long byPriorityNs = intervalNs * (RaftTiming.HIGHEST_PRIORITY - timing.electionPriority());
-        return byPriorityNs / RaftTiming.HIGHEST_PRIORITY + (isBehind ? intervalNs / 2 : 0);
+        return timing.delayByPriorityNs(intervalNs) + (isBehind ? intervalNs / 2 : 0);
     }
 
     /** Pre-votes are asked for. */

@@ -131,7 +131,12 @@ public record RaftTiming(
 
     /** Returns what a replica of this priority waits longer before it stands, nanoseconds. */
     public long electionDelayNs() {
-        return electionTimeoutNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
+        return delayByPriorityNs(electionTimeoutNs);
+    }
+
+    /** Returns the part of a delay that a replica of this priority waits: all of it at 0, none at 100. */
+    long delayByPriorityNs(long longestNs) {
+        return longestNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
     }
 
     /** Returns how often a leader's node is sent something while it is silent for longer than usual, nanoseconds. */

@@ -3,6 +3,7 @@ package io.grape.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import java.util.function.LongFunction;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,90 +12,86 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RandomFaultsScenario {
     private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 100);
 
+    /** What the schedules came to, all seeds together. */
+    private static final class Totals {
+        long committed;
+        long confirmedReads;
+        long leaseReads;
+        long membershipChanges;
+        long installedSnapshots;
+
+        void add(SimCluster cluster) {
+            committed += cluster.checker.committed();
+            confirmedReads += cluster.checker.confirmedReads();
+            leaseReads += cluster.checker.leaseReads();
+            membershipChanges += cluster.membershipChanges();
+            installedSnapshots += cluster.checker.installedSnapshots();
+        }
+    }
+
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {1, 2, 3, 5})
     void safetyHoldsUnderRandomFaultsAndProgressFollowsHealing(int size) {
-        long committed = 0;
-        long reads = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            SimCluster cluster = new SimCluster(size, seed);
-            try {
-                cluster.faults(SimFaults.WILD);
-                cluster.runWithLoad(1_500);
-                cluster.heal();
-                cluster.makeProgress();
-                committed += cluster.checker.committed();
-                reads += cluster.checker.confirmedReads();
-            } catch (RuntimeException | AssertionError e) {
-                fail("R=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
-            }
-        }
-        assertThat(committed).as("the schedules let work through").isGreaterThan(SEEDS * 50L);
-        assertThat(reads).as("reads are confirmed").isGreaterThan(SEEDS * 10L);
+        Totals totals = runSeeds(SEEDS, SimFaults.WILD, 1_500, seed -> new SimCluster(size, seed));
+
+        assertThat(totals.committed).as("the schedules let work through").isGreaterThan(SEEDS * 50L);
+        assertThat(totals.confirmedReads).as("reads are confirmed").isGreaterThan(SEEDS * 10L);
     }
 
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {2, 3, 5})
     void safetyAndProgressHoldWhereTheNewsOfACommitWaits(int size) {
         RaftTiming timing = SimCluster.LEASES.withCommitDelay(4 * SimCluster.MS);
-        long committed = 0;
-        for (long seed = 1; seed <= SEEDS / 2; seed++) {
-            SimCluster cluster = new SimCluster(size, size, timing, seed, RaftRules.PAPER);
-            try {
-                cluster.faults(SimFaults.WILD);
-                cluster.runWithLoad(1_500);
-                cluster.heal();
-                cluster.makeProgress();
-                committed += cluster.checker.committed();
-            } catch (RuntimeException | AssertionError e) {
-                fail("R=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
-            }
-        }
-        assertThat(committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
+
+        Totals totals = runSeeds(
+                SEEDS / 2, SimFaults.WILD, 1_500, seed -> new SimCluster(size, size, timing, seed, RaftRules.PAPER));
+
+        assertThat(totals.committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
     }
 
     @ParameterizedTest(name = "nodes={0}, first voters={1}, leases={2}")
     @CsvSource({"3, 3, false", "5, 3, false", "5, 5, false", "3, 3, true"})
     void safetyHoldsWhileLivingLeadersAreSaidToHaveStopped(int size, int voters, boolean leases) {
-        long committed = 0;
-        for (long seed = 1; seed <= SEEDS / 2; seed++) {
-            SimCluster cluster =
-                    new SimCluster(size, voters, leases ? SimCluster.LEASES : SimCluster.TIMING, seed, RaftRules.PAPER);
-            try {
-                cluster.faults(SimFaults.RUMOURS);
-                cluster.runWithLoad(1_500);
-                cluster.heal();
-                cluster.makeProgress();
-                committed += cluster.checker.committed();
-            } catch (RuntimeException | AssertionError e) {
-                fail("nodes=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
-            }
-        }
-        assertThat(committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
+        RaftTiming timing = leases ? SimCluster.LEASES : SimCluster.TIMING;
+
+        Totals totals = runSeeds(
+                SEEDS / 2,
+                SimFaults.RUMOURS,
+                1_500,
+                seed -> new SimCluster(size, voters, timing, seed, RaftRules.PAPER));
+
+        assertThat(totals.committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
     }
 
     @ParameterizedTest(name = "nodes={0}, first voters={1}")
     @CsvSource({"4, 1", "5, 3", "7, 3"})
     void safetyHoldsWhileMembersLeadersAndSnapshotsChange(int size, int voters) {
-        long changes = 0;
-        long snapshots = 0;
-        long leaseReads = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            SimCluster cluster = new SimCluster(size, voters, SimCluster.LEASES, seed, RaftRules.PAPER);
+        Totals totals = runSeeds(
+                SEEDS,
+                SimFaults.BUSY,
+                2_000,
+                seed -> new SimCluster(size, voters, SimCluster.LEASES, seed, RaftRules.PAPER));
+
+        assertThat(totals.membershipChanges).as("changes of members began").isGreaterThan(SEEDS);
+        assertThat(totals.leaseReads).as("leases answer").isGreaterThan(SEEDS * 50L);
+        assertThat(totals.installedSnapshots).as("snapshots were installed").isGreaterThan(SEEDS / 10);
+    }
+
+    /** Runs seeds from 1 on, each with faults under load and then healed; fails with the seed and the moment of what went wrong. */
+    private static Totals runSeeds(int seeds, SimFaults faults, int steps, LongFunction<SimCluster> clusterOfSeed) {
+        Totals totals = new Totals();
+        for (long seed = 1; seed <= seeds; seed++) {
+            SimCluster cluster = clusterOfSeed.apply(seed);
             try {
-                cluster.faults(SimFaults.BUSY);
-                cluster.runWithLoad(2_000);
+                cluster.faults(faults);
+                cluster.runWithLoad(steps);
                 cluster.heal();
                 cluster.makeProgress();
-                changes += cluster.membershipChanges();
-                snapshots += cluster.checker.installedSnapshots();
-                leaseReads += cluster.checker.leaseReads();
             } catch (RuntimeException | AssertionError e) {
-                fail("nodes=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
+                fail("seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
             }
+            totals.add(cluster);
         }
-        assertThat(changes).as("changes of members began").isGreaterThan(SEEDS);
-        assertThat(leaseReads).as("leases answer").isGreaterThan(SEEDS * 50L);
-        assertThat(snapshots).as("snapshots were installed").isGreaterThan(SEEDS / 10);
+        return totals;
     }
 }
