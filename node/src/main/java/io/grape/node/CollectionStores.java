@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>What the first searches can do without is done one thing after the other by one thread in the background: the id maps of
  * the stores that exist are opened or rebuilt; if there are none, one is made and removed, so that the first collection does not stall the
- * apply agent; then the kernels are compiled.
+ * apply agent; then the kernels are compiled. That takes up to a minute, so the id maps of stores that come later, by a snapshot or as a copy, have
+ * a thread of their own: behind it, the apply agent would have to make them.
  *
  * <p>Thread: {@link #start} before the node runs, {@link #ofGroup} before, what it returns the apply agent's, {@link #open} any.
  */
@@ -53,7 +54,8 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     private final Path directory;
     private final long budgetBytes;
     private final NodeBudget nodeBudget;
-    private final ThreadPoolExecutor background;
+    private final ThreadPoolExecutor background = oneAfterTheOther("grape-background");
+    private final ThreadPoolExecutor laterIdMaps = oneAfterTheOther("grape-id-maps");
     private final ThreadPoolExecutor pages;
     private final IndexSettings index;
     private final TailPacing pacing;
@@ -79,10 +81,6 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
         this.index = index;
-        this.background = new ThreadPoolExecutor(
-                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary("grape-background"));
-        // The thread ends with its work.
-        background.allowCoreThreadTimeOut(true);
         // Its work is the apply thread's, done earlier and beside it: it inherits that thread's priority, but not its
         // processor. Once it is closed, writers help themselves.
         this.pages = new ThreadPoolExecutor(
@@ -97,6 +95,14 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                 }),
                 new ThreadPoolExecutor.DiscardPolicy());
         this.warmUp = new AwaitedTask<>(this::warmUpStores);
+    }
+
+    /** Its thread ends with its work. */
+    private static ThreadPoolExecutor oneAfterTheOther(String name) {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary(name));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     /** Makes the place, before any store is opened. */
@@ -148,9 +154,14 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     public void close() {
         closing = true;
         pages.shutdown();
-        background.shutdown();
+        end(background);
+        end(laterIdMaps);
+    }
+
+    private void end(ThreadPoolExecutor executor) {
+        executor.shutdown();
         try {
-            if (!background.awaitTermination(MOST_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (!executor.awaitTermination(MOST_CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn(
                         "work in the background of the stores goes on after {} s directory={}",
                         MOST_CLOSE_SECONDS,
@@ -238,6 +249,9 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
         }
         recovered = true;
         return keepLinked(VectorCollection.open(
-                asMade, index.forDimension(section.shape().dimension()), section.manifest(), background));
+                asMade,
+                index.forDimension(section.shape().dimension()),
+                section.manifest(),
+                running ? laterIdMaps : background));
     }
 }
