@@ -6,6 +6,7 @@ import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.growth.Foreground.Seen;
+import io.grape.benchmarks.report.Baseline;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -74,8 +75,8 @@ public final class GrowthBenchmark {
     private final PrintWriter progress;
     private final Report users;
     private final Report moved;
-    private double searchP99 = Double.NaN;
-    private double writeP99 = Double.NaN;
+    private @Nullable Baseline searchesBefore;
+    private @Nullable Baseline writesBefore;
 
     /**
      * How much of it.
@@ -361,9 +362,9 @@ public final class GrowthBenchmark {
     private void row(String name, Seen seen) {
         Outcome searches = seen.searches();
         Outcome writes = seen.writes();
-        if (Double.isNaN(searchP99)) {
-            searchP99 = searches.millis(99);
-            writeP99 = writes.millis(99);
+        if (searchesBefore == null || writesBefore == null) {
+            searchesBefore = new Baseline(searches.millis(99), searches.stolenPercent()).explainIn(users);
+            writesBefore = new Baseline(writes.millis(99), searches.stolenPercent());
         }
         say(String.format(
                 Locale.ROOT,
@@ -379,12 +380,12 @@ public final class GrowthBenchmark {
                 searches.perSecond(),
                 searches.millis(50),
                 searches.millis(99),
-                searches.millis(99) / searchP99,
+                searchesBefore.ratioOf(searches.millis(99)),
                 (double) searches.failed(),
                 writes.perSecond(),
                 writes.millis(50),
                 writes.millis(99),
-                writes.millis(99) / writeP99,
+                writesBefore.ratioOf(writes.millis(99)),
                 (double) writes.failed(),
                 searches.seconds(),
                 searches.stolenPercent());

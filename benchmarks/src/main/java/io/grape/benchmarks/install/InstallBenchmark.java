@@ -5,6 +5,7 @@ import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
+import io.grape.benchmarks.report.Baseline;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -146,6 +147,7 @@ public final class InstallBenchmark {
         arrivals.until(after(settings.seconds() / 2)); // warms everything up
         Report report = new Report("Snapshot install under traffic", COLUMNS);
         Outcome before = row(report, "before", leader, () -> arrivals.until(after(settings.seconds())));
+        Baseline usual = new Baseline(before.millis(99), before.stolenPercent()).explainIn(report);
 
         leave(follower);
         long stoppedAt = status(leader).lastIndex();
@@ -183,8 +185,8 @@ public final class InstallBenchmark {
                         "install",
                         text(transfer.mib() / transfer.seconds(), "MiB/s") + "; a plain copy and force of the leader's "
                                 + "files: " + text(copyMibPerSecond, "MiB/s"))
-                .fact("p99 during / before", text(during.millis(99) / before.millis(99), "(bar: 2)"))
-                .fact("p99 after / before", text(later.millis(99) / before.millis(99), ""));
+                .fact("p99 during / before", text(usual.ratioOf(during.millis(99)), "(bar: 2)"))
+                .fact("p99 after / before", text(usual.ratioOf(later.millis(99)), ""));
     }
 
     /** Writes of a few points over and over, so that this traffic does not make the data grow. */
@@ -228,7 +230,9 @@ public final class InstallBenchmark {
     }
 
     private static String text(double figure, String unit) {
-        return String.format(Locale.ROOT, "%.2f %s", figure, unit).trim();
+        return Double.isNaN(figure)
+                ? "-"
+                : String.format(Locale.ROOT, "%.2f %s", figure, unit).trim();
     }
 
     private interface Stretch {

@@ -7,6 +7,7 @@ import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
+import io.grape.benchmarks.report.Baseline;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -73,7 +74,7 @@ final class FlatTail {
     private final AtomicLong again = new AtomicLong();
     private final List<LineChart.Series> lines = new ArrayList<>();
     private long nextNumber;
-    private double idleP99 = Double.NaN;
+    private @Nullable Baseline idle;
 
     FlatTail(
             BenchCluster cluster,
@@ -187,8 +188,8 @@ final class FlatTail {
 
     private void row(Report report, String name, Outcome outcome) {
         double[] figures = Nodes.figures(outcome);
-        if (Double.isNaN(idleP99)) {
-            idleP99 = figures[2];
+        if (idle == null) {
+            idle = new Baseline(figures[2], outcome.stolenPercent()).explainIn(report);
         }
         report.row(
                 name,
@@ -198,7 +199,7 @@ final class FlatTail {
                 figures[3],
                 figures[4],
                 figures[5],
-                figures[2] / idleP99,
+                idle.ratioOf(figures[2]),
                 (double) written.get(),
                 (double) moved.get(),
                 (double) again.getAndSet(0),
