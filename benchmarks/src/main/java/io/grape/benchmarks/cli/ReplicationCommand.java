@@ -57,7 +57,7 @@ final class ReplicationCommand implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = "aeron-cluster,sofa-jraft",
+            defaultValue = ReplicationBenchmark.PEERS,
             paramLabel = "NAME",
             description = "Beside ours (default: ${DEFAULT-VALUE}).")
     private List<String> peers;

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /**
  * The client process: connects, warms up, runs every cell of a {@link Load}, and prints a line for each.
  *
- * <p>Arguments: grape, aeron-cluster or sofa-jraft, where the members are, a directory of its own, then the load.
+ * <p>Arguments: grape or the name of a peer, where the members are, a directory of its own, then the load.
  */
 final class ClientMain {
     private static final int WARM_UP_WINDOW = 64;
@@ -40,20 +40,19 @@ final class ClientMain {
         return switch (arguments[0]) {
             case GrapeContender.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), load.idle(), loop);
             case AeronContender.NAME -> new AeronLogClient(arguments[1], load.idle(), Path.of(arguments[2]), loop);
-            case JraftContender.NAME -> jraft(arguments[1], loop);
-            default -> throw new IllegalArgumentException("no contender " + arguments[0]);
+            default -> client(RaftLibrary.named(arguments[0]).orElseThrow(), arguments[1], loop);
         };
     }
 
-    /** Its class is compiled when it is wanted, see {@link JraftContender}. */
-    private static LogClient jraft(String endpoints, LoadLoop loop) {
+    /** Its class is compiled when it is wanted, see {@link LibraryContender}. */
+    private static LogClient client(RaftLibrary library, String endpoints, LoadLoop loop) {
         try {
-            return Class.forName(JraftContender.CLIENT)
+            return Class.forName(library.clientClass())
                     .asSubclass(LogClient.class)
                     .getDeclaredConstructor(String.class, LogClient.Outcomes.class)
                     .newInstance(endpoints, loop);
         } catch (ReflectiveOperationException failed) {
-            throw new IllegalStateException("the client of SOFAJRaft cannot be made", failed);
+            throw new IllegalStateException("the client of " + library.title() + " cannot be made", failed);
         }
     }
 

@@ -25,6 +25,9 @@ import org.HdrHistogram.Histogram;
  * entries. A figure is the median of the rounds; the pictures are of all rounds together.
  */
 public final class ReplicationBenchmark {
+    /** The names of all peers, with commas between them. */
+    public static final String PEERS = "aeron-cluster,sofa-jraft,ratis";
+
     static final int MEMBERS = 3;
 
     /** The same small heap for every member; what is large lies outside of it. */
@@ -66,7 +69,7 @@ public final class ReplicationBenchmark {
      *
      * @param directory  on the disk to measure; what is made there is removed
      * @param policy     force or none
-     * @param peers      beside ours: aeron-cluster, sofa-jraft
+     * @param peers      beside ours, of {@link #PEERS}
      * @param groups     of ours
      * @return a report for each size
      * @throws IOException if a process fails; with what it printed last
@@ -76,16 +79,7 @@ public final class ReplicationBenchmark {
         List<Contender.Launch> contenders = new ArrayList<>();
         contenders.add(new GrapeContender.Ours(policy, load.idle(), groups));
         for (String peer : peers) {
-            contenders.add(
-                    switch (peer) {
-                        case AeronContender.NAME ->
-                            new AeronContender.Theirs(policy.equals("force") ? 1 : 0, load.idle());
-                        case JraftContender.NAME ->
-                            new JraftContender.Theirs(policy.equals("force"), directory.resolveSibling("peer-jraft"));
-                        default ->
-                            throw new IOException("no peer '" + peer + "'; there are " + AeronContender.NAME + " and "
-                                    + JraftContender.NAME);
-                    });
+            contenders.add(peer(peer, policy.equals("force"), load, directory));
         }
         ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, load, rounds, groups);
         Map<String, String> machine = machine(directory);
@@ -99,6 +93,15 @@ public final class ReplicationBenchmark {
             reports.add(benchmark.report(policy, size, machine));
         }
         return reports;
+    }
+
+    private static Contender.Launch peer(String name, boolean forces, Load load, Path directory) throws IOException {
+        if (name.equals(AeronContender.NAME)) {
+            return new AeronContender.Theirs(forces ? 1 : 0, load.idle());
+        }
+        RaftLibrary library = RaftLibrary.named(name)
+                .orElseThrow(() -> new IOException("no peer '" + name + "'; there are " + PEERS));
+        return new LibraryContender.Theirs(library, forces, directory.resolveSibling("peer-" + library.directory()));
     }
 
     private static Map<String, String> machine(Path directory) throws IOException {
@@ -148,7 +151,7 @@ public final class ReplicationBenchmark {
                         "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
                 .fact("Aeron Cluster", "a message of that many bytes, echoed by the clustered service")
                 .fact(
-                        "SOFAJRaft",
+                        "SOFAJRaft, Apache Ratis",
                         "an entry of that many bytes over its own RPC, answered by a state machine that does nothing;"
                                 + " its threads wait as they do by default");
         List<LineChart.Series> latencies = new ArrayList<>();

@@ -15,46 +15,35 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * Three member processes of SOFAJRaft. Its libraries are fetched and its member and client compiled when they are wanted, into a directory that
+ * Three member processes of a {@link RaftLibrary}. Its libraries are fetched and its member and client compiled when they are wanted, into a directory that
  * only its own processes have on their class path.
  */
-final class JraftContender implements Contender {
-    static final String NAME = "sofa-jraft";
-    static final String CLIENT = "io.grape.benchmarks.replication.JraftLogClient";
-    private static final String MEMBER = "io.grape.benchmarks.replication.JraftMember";
+final class LibraryContender implements Contender {
     private static final int LOWEST_PORT = 20_000;
     private static final int HIGHEST_PORT = 32_000;
-
-    /** Its serialisation looks into the JDK's classes. */
-    private static final List<String> OPENED = List.of(
-            "--add-opens=java.base/java.lang=ALL-UNNAMED",
-            "--add-opens=java.base/java.util=ALL-UNNAMED",
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
-            "--add-opens=java.base/java.math=ALL-UNNAMED",
-            "--add-opens=java.base/java.util.concurrent=ALL-UNNAMED");
 
     private final List<ChildJvm> members = new ArrayList<>();
     private final String endpoints;
 
-    private JraftContender(String endpoints) {
+    private LibraryContender(String endpoints) {
         this.endpoints = endpoints;
     }
 
     /**
-     * SOFAJRaft with its RocksDB log.
+     * A library at a durability.
      *
      * @param sync      whether a write of the log is forced
      * @param libraries where its libraries and classes are kept
      */
-    record Theirs(boolean sync, Path libraries) implements Launch {
+    record Theirs(RaftLibrary library, boolean sync, Path libraries) implements Launch {
         @Override
         public String name() {
-            return "SOFAJRaft 1.4.1, sync " + (sync ? "on" : "off");
+            return library.title() + ", sync " + (sync ? "on" : "off");
         }
 
         @Override
         public String kind() {
-            return NAME;
+            return library.option();
         }
 
         @Override
@@ -64,7 +53,7 @@ final class JraftContender implements Contender {
 
         @Override
         public List<String> clientOptions() {
-            return OPENED;
+            return library.jvmOptions();
         }
 
         private String theirs() {
@@ -85,13 +74,13 @@ final class JraftContender implements Contender {
             for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
                 endpoints.add("127.0.0.1:" + (basePort + member));
             }
-            JraftContender contender = new JraftContender(String.join(",", endpoints));
+            LibraryContender contender = new LibraryContender(String.join(",", endpoints));
             List<String> options = new ArrayList<>(ReplicationBenchmark.HEAP);
-            options.addAll(OPENED);
+            options.addAll(library.jvmOptions());
             for (String endpoint : endpoints) {
                 Path home = directory.resolve("member-" + endpoints.indexOf(endpoint));
                 contender.members.add(ChildJvm.start(
-                        MEMBER,
+                        library.memberClass(),
                         clientClassPath(),
                         options,
                         home.resolve("member.log"),
@@ -102,7 +91,7 @@ final class JraftContender implements Contender {
 
         private void prepare() throws IOException {
             Path home = Path.of(System.getProperty("grape.home", "."));
-            Path sources = home.resolve("benchmarks/src/main/jraft");
+            Path sources = home.resolve("benchmarks/src/main").resolve(library.directory());
             if (!Files.isDirectory(libraries.resolve("lib"))) {
                 Processes.run(List.of(
                         home.resolve("mvnw").toString(),
@@ -130,7 +119,7 @@ final class JraftContender implements Contender {
             int code = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
             if (code != 0) {
                 Files.delete(classes);
-                throw new IOException("the member and the client of " + NAME + " do not compile");
+                throw new IOException("the member and the client of " + library.title() + " do not compile");
             }
         }
     }

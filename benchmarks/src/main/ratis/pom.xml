@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+    <!-- The libraries of Apache Ratis, a peer of bench replication; no module of the build, so that nothing of ours ever sees them. -->
+    <modelVersion>4.0.0</modelVersion>
+    <groupId>io.grape</groupId>
+    <artifactId>grape-peer-ratis</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <properties>
+        <ratis.version>3.3.0</ratis.version>
+    </properties>
+    <dependencies>
+        <dependency>
+            <groupId>org.apache.ratis</groupId>
+            <artifactId>ratis-server</artifactId>
+            <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.ratis</groupId>
+            <artifactId>ratis-grpc</artifactId>
+            <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.ratis</groupId>
+            <artifactId>ratis-metrics-default</artifactId>
+            <version>${ratis.version}</version>
+        </dependency>
+    </dependencies>
+</project>
