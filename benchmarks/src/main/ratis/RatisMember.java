@@ -55,8 +55,7 @@ final class RatisMember {
     private static RaftProperties properties(boolean sync) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !sync);
-        // No pause between two appends, and no entry of its own for each new commit index.
-        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        // No entry of its own for each new commit index.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // What it keeps of entries and answers must fit the heap that all contenders have.
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));

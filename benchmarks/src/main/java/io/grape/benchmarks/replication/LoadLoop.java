@@ -45,7 +45,7 @@ final class LoadLoop implements LogClient.Outcomes {
         this(idle, DRAIN_NS);
     }
 
-    /** @param drainNs how long a cell waits in its end for what is not answered */
+    /** @param drainNs how long a cell waits in its end for what is not answered, and how late an entry may be sent */
     LoadLoop(IdleStrategy idle, long drainNs) {
         this.idle = idle;
         this.drainNs = drainNs;
@@ -75,7 +75,7 @@ final class LoadLoop implements LogClient.Outcomes {
         return (int) (correlation & (PLACES - 1));
     }
 
-    /** Sends at a fixed rate for so long. */
+    /** Sends at a fixed rate for so long; if the client falls too far behind, the rest is not sent and counts as failed. */
     Cell atRate(LogClient client, int perSecond, double seconds) {
         begin();
         long intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -86,7 +86,12 @@ final class LoadLoop implements LogClient.Outcomes {
             while (System.nanoTime() < intendedNs) {
                 idle.idle(client.poll());
             }
-            send(client, intendedNs);
+            if (!send(client, intendedNs)) {
+                Cell sent = end(client, beginNs);
+                long unsent = count - i;
+                return new Cell(
+                        sent.latencyNs(), sent.perSecond(), sent.failed() + unsent, unsent + " were never sent");
+            }
         }
         return end(client, beginNs);
     }
@@ -115,12 +120,17 @@ final class LoadLoop implements LogClient.Outcomes {
         failure = "";
     }
 
-    private void send(LogClient client, long startNs) {
+    /** Returns whether the client took the entry before it was too late. */
+    private boolean send(LogClient client, long startNs) {
         startedNs.set(place(next), startNs);
         while (!client.offer(next)) {
+            if (System.nanoTime() - startNs > drainNs) {
+                return false;
+            }
             idle.idle(client.poll());
         }
         next++;
+        return true;
     }
 
     private Cell end(LogClient client, long beginNs) {

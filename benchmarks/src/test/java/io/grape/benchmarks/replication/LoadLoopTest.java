@@ -112,6 +112,37 @@ class LoadLoopTest {
     }
 
     @Test
+    void whatAClientIsTooLateForIsNotSentAndCountsAsFailed() {
+        LoadLoop impatient = new LoadLoop(new YieldingIdleStrategy(), 1_000_000);
+        LogClient fullAfterTen = new LogClient() {
+            @Override
+            public void entryBytes(int bytes) {}
+
+            @Override
+            public boolean offer(long correlation) {
+                if (correlation < 10) {
+                    impatient.committed(correlation);
+                }
+                return correlation < 10;
+            }
+
+            @Override
+            public int poll() {
+                return 0;
+            }
+
+            @Override
+            public void close() {}
+        };
+
+        Cell cell = impatient.atRate(fullAfterTen, 100_000, 0.01);
+
+        assertThat(cell.latencyNs().getTotalCount()).isEqualTo(10);
+        assertThat(cell.failed()).isEqualTo(990);
+        assertThat(cell.failure()).isEqualTo("990 were never sent");
+    }
+
+    @Test
     void aRefusedEntryHasNoLatencyAndIsReported() {
         Cell cell = loop.atRate(new Echo(10), 100_000, 0.01);
 
