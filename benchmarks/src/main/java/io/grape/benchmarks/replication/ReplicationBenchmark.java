@@ -153,7 +153,8 @@ public final class ReplicationBenchmark {
                 .fact(
                         "SOFAJRaft, Apache Ratis",
                         "an entry of that many bytes over its own RPC, answered by a state machine that does nothing;"
-                                + " its threads wait as they do by default");
+                                + " its threads wait as they do by default")
+                .fact("warm-up", load.warmUpSeconds() + " s; on two processors Apache Ratis needs 90 or more");
         List<LineChart.Series> latencies = new ArrayList<>();
         cells.forEach((key, lines) -> {
             if (key.size() == size) {
