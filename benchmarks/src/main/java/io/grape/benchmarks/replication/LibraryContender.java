@@ -92,17 +92,7 @@ final class LibraryContender implements Contender {
         private void prepare() throws IOException {
             Path home = Path.of(System.getProperty("grape.home", "."));
             Path sources = home.resolve("benchmarks/src/main").resolve(library.directory());
-            if (!Files.isDirectory(libraries.resolve("lib"))) {
-                Processes.run(List.of(
-                        home.resolve("mvnw").toString(),
-                        "-q",
-                        "-B",
-                        "-ntp",
-                        "-f",
-                        sources.resolve("pom.xml").toString(),
-                        "dependency:copy-dependencies",
-                        "-DoutputDirectory=" + libraries.resolve("lib").toAbsolutePath()));
-            }
+            Processes.fetchLibraries(home, sources, libraries.resolve("lib"));
             Path classes = libraries.resolve("classes");
             if (!Files.isDirectory(classes)) {
                 Files.createDirectories(classes);

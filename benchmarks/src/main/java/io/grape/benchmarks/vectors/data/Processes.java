@@ -1,6 +1,8 @@
 package io.grape.benchmarks.vectors.data;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Runs a program to its end. */
@@ -23,6 +25,27 @@ public final class Processes {
             process.destroy();
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while " + command.getFirst() + " ran", e);
+        }
+    }
+
+    /**
+     * Has Maven fetch the libraries of a program that is no module of the build, unless their directory is there.
+     *
+     * @param home    of this repository
+     * @param sources of the program, with its POM
+     * @throws IOException if Maven fails
+     */
+    public static void fetchLibraries(Path home, Path sources, Path libraries) throws IOException {
+        if (!Files.isDirectory(libraries)) {
+            run(List.of(
+                    home.resolve("mvnw").toString(),
+                    "-q",
+                    "-B",
+                    "-ntp",
+                    "-f",
+                    sources.resolve("pom.xml").toString(),
+                    "dependency:copy-dependencies",
+                    "-DoutputDirectory=" + libraries.toAbsolutePath()));
         }
     }
 }
