@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,27 +23,31 @@ import org.slf4j.LoggerFactory;
 final class CheckpointWriter {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
-    /** Pause for each byte that was forced, 10 ms after half a MiB: the log's own forces come in between. */
-    private static final long FORCE_PAUSE_NS = 20;
-
     /** Pause for each byte that was read and summed up, 1 ms after a MiB: a processor is left to those who have clients waiting. */
     private static final long READ_PAUSE_NS = 1;
 
     private final CheckpointDirectory directory;
     private final CheckpointVerifier before;
     private final CheckpointStep.Listener steps;
+    private final LongSupplier journalPosition;
 
     /**
      * @param before of the checkpoint that the first one takes the place of
+     * @param journalPosition bytes that the journal has taken; asked by the thread that writes
      */
-    CheckpointWriter(CheckpointDirectory directory, CheckpointVerifier before, CheckpointStep.Listener steps) {
+    CheckpointWriter(
+            CheckpointDirectory directory,
+            CheckpointVerifier before,
+            CheckpointStep.Listener steps,
+            LongSupplier journalPosition) {
         this.directory = directory;
         this.before = before;
         this.steps = steps;
+        this.journalPosition = journalPosition;
     }
 
     /**
-     * Writes a checkpoint, in no hurry.
+     * Writes a checkpoint, in no more hurry than the journal asks for ({@link CheckpointPace}).
      *
      * @param newest    durable one, or null
      * @param hasNoTime ends the check of the one before
@@ -60,12 +65,12 @@ final class CheckpointWriter {
                     capture.index());
             return null;
         }
+        CheckpointPace pace = new CheckpointPace(journalPosition, pause);
         List<StoreImage> images = new ArrayList<>();
         for (StoreSection store : capture.stores()) {
             StoreImage image = store.image(directory.collections());
             StoreSection earlier = durable(newest, store);
-            image.writeAhead(
-                    earlier == null ? null : earlier.manifest(), bytes -> pause.accept(FORCE_PAUSE_NS * bytes));
+            image.writeAhead(earlier == null ? null : earlier.manifest(), pace);
             directory.files().forceStore(image);
             images.add(image);
         }

@@ -103,7 +103,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 settings.clock(),
                 settings.shared().writers());
         checkpointer = new Checkpointer(
-                new CheckpointWriter(directory, verification, settings.steps()),
+                new CheckpointWriter(directory, verification, settings.steps(), setup.journal()::writtenPosition),
                 renewals::directories,
                 recovered,
                 settings.onFailure(),

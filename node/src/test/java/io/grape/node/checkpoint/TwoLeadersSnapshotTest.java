@@ -101,7 +101,7 @@ class TwoLeadersSnapshotTest {
     @Test
     void aSnapshotThatAnotherLeaderGoesOnWithIsBegunAnewAndEnds() {
         CheckpointWriter writer =
-                new CheckpointWriter(here, new CheckpointVerifier(null, here), CheckpointStep.Listener.NONE);
+                new CheckpointWriter(here, new CheckpointVerifier(null, here), CheckpointStep.Listener.NONE, () -> 0);
         Checkpointer checkpointer = new Checkpointer(
                 writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, Runnable::run, "test");
         SnapshotReceiver receiver = new SnapshotReceiver(

@@ -14,6 +14,7 @@ import io.grape.raft.journal.segment.SegmentDirectory;
 import io.grape.raft.journal.segment.SegmentPool;
 import io.grape.raft.journal.segment.SegmentTable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -27,6 +28,9 @@ import java.util.List;
  * began survives the machine once that force returned. A batch is recovered as a whole or not at all.
  */
 public final class Journal implements AutoCloseable {
+    /** Longer than the time between two checkpoints under a load that fills more than four segments in it. */
+    private static final Duration IDLE_SEGMENTS_STAY = Duration.ofSeconds(30);
+
     private final JournalConfig config;
     private final JournalWriter writer;
     private final SegmentPool pool;
@@ -142,10 +146,12 @@ public final class Journal implements AutoCloseable {
         if (manner.isThreadless()) {
             pool.startThreadless();
         } else {
-            pool.start(Thread.ofPlatform()
-                    .daemon()
-                    .name("grape-journal-pool-" + config.pipelineId())
-                    .factory());
+            pool.start(
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("grape-journal-pool-" + config.pipelineId())
+                            .factory(),
+                    IDLE_SEGMENTS_STAY);
         }
         Journal journal = new Journal(config, writer, pool, segments, tail, manner.goesOnBehindDamage());
         journal.start();

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentRecycler {
     private static final int MIN_SEGMENTS = 3;
+
+    /** A segment of which no more than one of so many parts is needed is cheaper to copy than all behind it are to keep. */
+    private static final int CHEAP_PARTS = 64;
+
     private static final long NOT_WRITTEN = -1;
 
     private final JournalConfig config;
@@ -63,7 +67,7 @@ final class SegmentRecycler {
             writer.publishSpace();
             work++;
         }
-        if (firstStaged == next && isAmplified()) {
+        if (firstStaged == next && isInTheWay()) {
             work += moveSome();
         }
         return work;
@@ -106,11 +110,15 @@ final class SegmentRecycler {
     }
 
     @HotPath
-    private boolean isAmplified() {
+    private boolean isInTheWay() {
         long kept = segments.lastSequence() - segments.firstSequence() + 1;
-        return kept >= MIN_SEGMENTS
-                && segments.firstSequence() < forcedSequence()
-                && kept * config.segmentBytes()
+        if (kept < MIN_SEGMENTS || segments.firstSequence() >= forcedSequence()) {
+            return false;
+        }
+        long needed = first().liveBytes();
+        boolean isCheap = needed > 0 && needed <= config.segmentBytes() / CHEAP_PARTS;
+        return isCheap
+                || kept * config.segmentBytes()
                         > config.maxAmplification() * Math.max(writer.liveBytes(), config.segmentBytes());
     }
 

@@ -22,7 +22,7 @@ class RecyclingTest {
     @TempDir
     Path directory;
 
-    private static void await(BooleanSupplier condition) {
+    static void await(BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("waited too long").isLessThan(deadlineNs);
@@ -118,6 +118,29 @@ class RecyclingTest {
             }
             assertThat(journal.hardState(1)).isEqualTo(new HardState(1, 1, 6));
             assertThat(journal.group(2).firstIndex()).isEqualTo(300);
+        }
+    }
+
+    @Test
+    void aFewEntriesOfAnIdleGroupHoldNoSegmentsBehindThemHoweverMuchABusyOneNeeds() {
+        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+        try (Journal journal = Journal.open(config, new VirtualFiles())) {
+            GroupLog idle = journal.group(1);
+            append(idle, 1, 8);
+            GroupLog busy = journal.group(2);
+            write(journal, busy, 80);
+            long before = journal.counters().journalBytes();
+
+            busy.compactTo(40, 1);
+            for (int turn = 0; turn < 4; turn++) {
+                journal.flush();
+                journal.force();
+                journal.maintain();
+            }
+
+            assertThat(journal.counters().journalBytes()).isLessThan(before * 2 / 3);
+            assertThat(journal.counters().movedBytes()).isEqualTo(40);
+            assertEntry(idle, 1, 1, 8);
         }
     }
 

@@ -16,6 +16,9 @@ final class SegmentMaker {
     /** Forced one by one: the log's own forces wait for one of them at most. */
     private static final int FILL_CHUNK_BYTES = 1 << 19;
 
+    /** How many times their own room the volume must have left for segments that lie idle. */
+    private static final int PLENTY = 8;
+
     private final SegmentPool.Settings settings;
     private final FileOps files;
     private final IntConsumer pause;
@@ -95,6 +98,12 @@ final class SegmentMaker {
     void remove(Segment segment) throws IOException {
         segment.close();
         files.delete(segment.path());
+    }
+
+    /** Returns whether nobody will miss the room of so many free segments soon. */
+    boolean mayKeep(int segments) throws IOException {
+        return files.usableBytes(settings.directory()) - settings.minFreeBytes()
+                >= (long) PLENTY * segments * settings.segmentBytes();
     }
 
     /** Returns whether the volume has no room for a segment, as far as can be known. */

@@ -5,6 +5,7 @@ import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Condition;
@@ -20,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  * shorter the pauses. One background
  * thread prepares; {@link #take} is the pipeline thread's, and waits only when the thread is behind. While the disk is full
  * the thread tries again twice a second and at every take, so that free space needs no hand.
+ *
+ * <p>A segment that is used again needs no zeros, which halves what the journal writes. A checkpoint frees as many at once as the log will fill
+ * until the next one ends, so all are kept while the volume has plenty of room; what lay idle for a whole period is removed, but for four.
  */
 public final class SegmentPool implements AutoCloseable {
-    private static final int MAX_READY = 4;
+    /** Free segments that stay, needed or not. */
+    private static final int ALWAYS_KEPT = 4;
+
     private static final long RETRY_NS = 500_000_000L;
 
     /** Between two pieces of zeros, while the log is far from needing them. */
@@ -40,6 +46,10 @@ public final class SegmentPool implements AutoCloseable {
     private boolean closed;
     private boolean threadless;
     private boolean awaited;
+    private long periodNs;
+    private long restOfPeriodNs;
+    private int leastFreeOfPeriod;
+    private int surplus;
     private @Nullable Thread worker;
     private volatile Supply supply = Supply.PREPARING;
 
@@ -80,14 +90,20 @@ public final class SegmentPool implements AutoCloseable {
         this.maker = new SegmentMaker(settings, files, nextFileNumber, this::pause);
     }
 
-    /** Starts the background thread. */
-    public void start(ThreadFactory threads) {
+    /**
+     * Starts the background thread.
+     *
+     * @param period for which a free segment must not have been needed before it is removed
+     */
+    public void start(ThreadFactory threads, Duration period) {
+        periodNs = period.toNanos();
+        restOfPeriodNs = periodNs;
         Thread thread = threads.newThread(this::prepareUntilClosed);
         worker = thread;
         thread.start();
     }
 
-    /** Prepares segments from now on within {@link #take}, on its caller's thread: nothing runs in the background. */
+    /** Prepares segments from now on within {@link #take}, on its caller's thread: nothing runs in the background, and no more than four are kept. */
     public void startThreadless() {
         threadless = true;
         prepareWhatIsDue();
@@ -163,6 +179,7 @@ public final class SegmentPool implements AutoCloseable {
             }
             awaited = false;
             Segment segment = ready.remove();
+            leastFreeOfPeriod = Math.min(leastFreeOfPeriod, freeCount());
             supply = ready.isEmpty() ? Supply.PREPARING : Supply.READY;
             changed.signalAll();
             return segment;
@@ -266,14 +283,22 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    /** Frees the oldest retired segment, or else clears a file that was left, or else makes one. */
+    /** Frees the oldest retired segment, or removes one that nobody needs, or clears a file that was left, or makes one. */
     private void prepareOne() throws IOException {
         Segment old = poll(retired);
         if (old != null) {
             maker.markFree(old);
-            if (readyCount() < MAX_READY) {
+            int kept = readyCount();
+            if (kept < ALWAYS_KEPT || (!threadless && maker.mayKeep(kept + 1))) {
                 add(ready, old);
             } else {
+                maker.remove(old);
+            }
+            return;
+        }
+        if (readyCount() > 0) {
+            old = pollSurplus();
+            if (old != null) {
                 maker.remove(old);
             }
             return;
@@ -336,16 +361,33 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
+    private @Nullable Segment pollSurplus() {
+        lock.lock();
+        try {
+            if (!hasSurplus()) {
+                return null;
+            }
+            surplus--;
+            leastFreeOfPeriod--;
+            return (used.isEmpty() ? ready : used).remove();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Waits until there is something to do, or until it is time to try again; false when the pool is over. */
     private boolean awaitNeed() {
         long remainingNs = RETRY_NS;
         lock.lock();
         try {
             while (isIdle() && remainingNs > 0) {
-                if (failure == null) {
-                    changed.awaitUninterruptibly();
-                } else {
+                if (failure != null) {
                     remainingNs = changed.awaitNanos(remainingNs);
+                } else if (freeCount() > ALWAYS_KEPT) {
+                    restOfPeriodNs = changed.awaitNanos(restOfPeriodNs);
+                    endPeriodIfOver();
+                } else {
+                    changed.awaitUninterruptibly();
                 }
             }
             return !closed && supply != Supply.FAILED;
@@ -357,7 +399,27 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
+    private void endPeriodIfOver() {
+        if (restOfPeriodNs <= 0) {
+            surplus = leastFreeOfPeriod - ALWAYS_KEPT;
+            leastFreeOfPeriod = freeCount();
+            restOfPeriodNs = periodNs;
+        }
+    }
+
+    private int freeCount() {
+        return ready.size() + used.size();
+    }
+
+    private boolean hasSurplus() {
+        return surplus > 0 && freeCount() > ALWAYS_KEPT;
+    }
+
     private boolean isIdle() {
-        return !closed && supply != Supply.FAILED && retired.isEmpty() && (!ready.isEmpty() || failure != null);
+        return !closed
+                && supply != Supply.FAILED
+                && retired.isEmpty()
+                && !hasSurplus()
+                && (!ready.isEmpty() || failure != null);
     }
 }

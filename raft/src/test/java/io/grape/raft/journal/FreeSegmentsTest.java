@@ -1,0 +1,86 @@
+package io.grape.raft.journal;
+
+import static io.grape.raft.journal.RecyclingTest.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.raft.journal.segment.Segment;
+import io.grape.raft.journal.segment.SegmentPool;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How many of the segments that a checkpoint frees at once are kept for the log. */
+class FreeSegmentsTest {
+    private static final int FREED = 12;
+    private static final Duration NEVER = Duration.ofDays(1);
+
+    private final FaultyFiles files = new FaultyFiles();
+
+    @TempDir
+    Path directory;
+
+    private SegmentPool pool;
+
+    @BeforeEach
+    void makePool() {
+        SegmentPool.Settings settings = new SegmentPool.Settings(directory, Journals.SEGMENT_BYTES, 1, 0, 0, false);
+        pool = new SegmentPool(settings, files, 0, () -> 0);
+    }
+
+    @AfterEach
+    void closePool() throws IOException {
+        pool.close();
+    }
+
+    private List<Segment> take() {
+        return Stream.generate(pool::take).limit(FREED).toList();
+    }
+
+    private void useAndFree() {
+        List<Segment> taken = take();
+        await(() -> pool.readyCount() == 1);
+        taken.forEach(pool::recycle);
+    }
+
+    private String[] names() {
+        return directory.toFile().list();
+    }
+
+    @Test
+    void theLogFillsAllOfThemAgainAndNoFileIsMade() {
+        pool.start(Thread::new, NEVER);
+        useAndFree();
+        await(() -> pool.readyCount() == FREED + 1);
+        String[] before = names();
+
+        useAndFree();
+
+        await(() -> pool.readyCount() == FREED + 1);
+        assertThat(names()).containsExactlyInAnyOrder(before);
+    }
+
+    @Test
+    void allButFourGoWhenTheyHaveLainIdle() {
+        pool.start(Thread::new, Duration.ofMillis(1));
+
+        useAndFree();
+
+        await(() -> names().length == 4 && pool.readyCount() == 4);
+    }
+
+    @Test
+    void noMoreThanFourAreKeptOfAVolumeThatIsNearlyFull() {
+        files.usableBytes = 20L * Journals.SEGMENT_BYTES;
+        pool.start(Thread::new, NEVER);
+
+        useAndFree();
+
+        await(() -> names().length == 4 && pool.readyCount() == 4);
+    }
+}
