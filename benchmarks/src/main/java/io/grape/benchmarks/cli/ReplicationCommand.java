@@ -6,6 +6,7 @@ import io.grape.benchmarks.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,6 +38,15 @@ final class ReplicationCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Entries in flight, closed loop (default: ${DEFAULT-VALUE}).")
     private List<Integer> windows;
+
+    @Option(
+            names = "--shares",
+            split = ",",
+            defaultValue = "50,80",
+            paramLabel = "PERCENT",
+            description = "Rates of each contender's own, open loop: so much of the most that it took with any window"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private List<Integer> shares;
 
     @Option(
             names = "--sizes",
@@ -102,15 +112,13 @@ final class ReplicationCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Load load = bench.isQuick()
-                ? new Load(List.of(512), List.of(1000), List.of(64), 2, 3, idle)
-                : new Load(sizes, rates, windows, seconds, warmUp, idle);
+                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idle)
+                : new Load(sizes, rates, windows, shares, seconds, warmUp, idle);
         for (String policy : policies) {
-            List<Report> reports = ReplicationBenchmark.run(
+            Map<String, Report> reports = ReplicationBenchmark.run(
                     directory, policy, alone ? List.of() : peers, groups, load, bench.isQuick() ? 1 : rounds);
-            for (int i = 0; i < reports.size(); i++) {
-                bench.finish(
-                        reports.get(i),
-                        ReplicationBenchmark.fileName(policy, load.sizes().get(i)));
+            for (Map.Entry<String, Report> report : reports.entrySet()) {
+                bench.finish(report.getValue(), report.getKey());
             }
         }
         return 0;

@@ -10,21 +10,13 @@ import org.HdrHistogram.Histogram;
  * One cell as the client process prints it.
  *
  * @param size      bytes of an entry
- * @param load      entries a second, or in flight
- * @param isWindow  whether {@code load} is a window
+ * @param offer     how they were offered
  * @param perSecond committed entries a second
  * @param failed    entries that were not
  * @param stolenPercent of the processors' time meanwhile, which the host kept
  * @param latencyNs of the committed ones
  */
-record CellLine(
-        int size,
-        int load,
-        boolean isWindow,
-        double perSecond,
-        long failed,
-        double stolenPercent,
-        Histogram latencyNs) {
+record CellLine(int size, Offer offer, double perSecond, long failed, double stolenPercent, Histogram latencyNs) {
     private static final String MARK = "CELL";
     private static final int FIELDS = 8;
 
@@ -38,8 +30,8 @@ record CellLine(
                 " ",
                 MARK,
                 Integer.toString(size),
-                Integer.toString(load),
-                Boolean.toString(isWindow),
+                offer.kind().name(),
+                Integer.toString(offer.amount()),
                 Double.toString(perSecond),
                 Long.toString(failed),
                 Double.toString(stolenPercent),
@@ -54,8 +46,7 @@ record CellLine(
         try {
             return Optional.of(new CellLine(
                     Integer.parseInt(fields[1]),
-                    Integer.parseInt(fields[2]),
-                    Boolean.parseBoolean(fields[3]),
+                    new Offer(Offer.Kind.valueOf(fields[2]), Integer.parseInt(fields[3])),
                     Double.parseDouble(fields[4]),
                     Long.parseLong(fields[5]),
                     Double.parseDouble(fields[6]),

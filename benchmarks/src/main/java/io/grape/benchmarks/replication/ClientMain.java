@@ -6,7 +6,7 @@ import io.grape.transport.driver.IdleMode;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * The client process: connects, warms up, runs every cell of a {@link Load}, and prints a line for each.
@@ -22,15 +22,34 @@ final class ClientMain {
         Load load = Load.of(Arrays.asList(arguments).subList(3, arguments.length));
         LoadLoop loop = new LoadLoop(IdleMode.of(load.idle()).newStrategy());
         try (LogClient client = connect(arguments, load, loop)) {
-            client.entryBytes(load.sizes().getFirst());
-            loop.withWindow(client, WARM_UP_WINDOW, load.warmUpSeconds());
-            for (int size : load.sizes()) {
-                client.entryBytes(size);
-                for (int rate : load.rates()) {
-                    measure(size, rate, false, () -> loop.atRate(client, rate, load.seconds()));
+            run(load, loop, client, System.out::println);
+        }
+    }
+
+    /** Warms up and runs every cell; says each as a {@link CellLine}, and why entries failed if some did. */
+    static void run(Load load, LoadLoop loop, LogClient client, Consumer<String> lines) {
+        client.entryBytes(load.sizes().getFirst());
+        loop.withWindow(client, WARM_UP_WINDOW, load.warmUpSeconds());
+        for (int size : load.sizes()) {
+            client.entryBytes(size);
+            double saturation = 0;
+            for (Offer offer : load.offers()) {
+                StolenTime before = StolenTime.now();
+                Cell cell = switch (offer.kind()) {
+                    case RATE -> loop.atRate(client, offer.amount(), load.seconds());
+                    case WINDOW -> loop.withWindow(client, offer.amount(), load.seconds());
+                    case SHARE ->
+                        loop.atRate(client, (int) Math.max(1, saturation * offer.amount() / 100), load.seconds());
+                };
+                double stolen = StolenTime.now().percentSince(before);
+                if (offer.kind() == Offer.Kind.WINDOW) {
+                    saturation = Math.max(saturation, cell.perSecond());
                 }
-                for (int window : load.windows()) {
-                    measure(size, window, true, () -> loop.withWindow(client, window, load.seconds()));
+                lines.accept(
+                        new CellLine(size, offer, cell.perSecond(), cell.failed(), stolen, cell.latencyNs()).print());
+                if (cell.failed() > 0) {
+                    lines.accept(cell.failed() + " failed of " + size + " B, " + offer.title() + "; last: "
+                            + cell.failure());
                 }
             }
         }
@@ -53,18 +72,6 @@ final class ClientMain {
                     .newInstance(endpoints, loop);
         } catch (ReflectiveOperationException failed) {
             throw new IllegalStateException("the client of " + library.title() + " cannot be made", failed);
-        }
-    }
-
-    private static void measure(int size, int load, boolean isWindow, Supplier<Cell> run) {
-        StolenTime before = StolenTime.now();
-        Cell cell = run.get();
-        double stolen = StolenTime.now().percentSince(before);
-        System.out.println(
-                new CellLine(size, load, isWindow, cell.perSecond(), cell.failed(), stolen, cell.latencyNs()).print());
-        if (cell.failed() > 0) {
-            System.out.println(
-                    "failed=" + cell.failed() + " size=" + size + " load=" + load + " last: " + cell.failure());
         }
     }
 }

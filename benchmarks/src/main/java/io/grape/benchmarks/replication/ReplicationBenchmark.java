@@ -1,5 +1,6 @@
 package io.grape.benchmarks.replication;
 
+import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
@@ -12,12 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -45,9 +43,9 @@ public final class ReplicationBenchmark {
             Column.lower("not acknowledged", 0),
             new Column("kept by the host %", 1));
 
-    private record Key(String contender, int size, int load, boolean isWindow) {
+    private record Key(Contender.Launch contender, int size, Offer offer) {
         String row() {
-            return contender + (isWindow ? ", window " + load : ", " + load + "/s");
+            return contender.name() + ", " + offer.title();
         }
     }
 
@@ -71,11 +69,11 @@ public final class ReplicationBenchmark {
      * @param policy     force or none
      * @param peers      beside ours, of {@link #PEERS}
      * @param groups     of ours
-     * @return a report for each size
+     * @return by the names of their files: a report for each size, and one of {@link ReplicationBars the bars}
      * @throws IOException if a process fails; with what it printed last
      */
-    public static List<Report> run(Path directory, String policy, List<String> peers, int groups, Load load, int rounds)
-            throws IOException {
+    public static Map<String, Report> run(
+            Path directory, String policy, List<String> peers, int groups, Load load, int rounds) throws IOException {
         List<Contender.Launch> contenders = new ArrayList<>();
         contenders.add(new GrapeContender.Ours(policy, load.idle(), groups));
         for (String peer : peers) {
@@ -88,11 +86,31 @@ public final class ReplicationBenchmark {
                 benchmark.round(contender, round);
             }
         }
-        List<Report> reports = new ArrayList<>();
+        Map<String, Report> reports = new LinkedHashMap<>();
         for (int size : load.sizes()) {
-            reports.add(benchmark.report(policy, size, machine));
+            reports.put("replication-" + policy + "-" + size, benchmark.report(policy, size, machine));
         }
+        reports.put("replication-" + policy + "-bars", benchmark.bars(policy));
         return reports;
+    }
+
+    private Report bars(String policy) {
+        ReplicationBars bars = new ReplicationBars(policy);
+        cells.forEach((key, ours) -> {
+            if (key.contender().kind().equals(GrapeContender.NAME)) {
+                bars.add(ours, cellsOf(AeronContender.NAME, key));
+            }
+        });
+        return bars.report();
+    }
+
+    /** The rounds of another contender in the same cell. */
+    private List<CellLine> cellsOf(String kind, Key same) {
+        return cells.entrySet().stream()
+                .filter(cell -> cell.getKey().contender().kind().equals(kind))
+                .flatMap(cell -> cell.getValue().stream())
+                .filter(line -> line.size() == same.size() && line.offer().equals(same.offer()))
+                .toList();
     }
 
     private static Contender.Launch peer(String name, boolean forces, Load load, Path directory) throws IOException {
@@ -110,9 +128,7 @@ public final class ReplicationBenchmark {
     }
 
     private void round(Contender.Launch launch, int round) throws IOException {
-        Path home = directory.toAbsolutePath().resolve(launch.kind() + "-" + round);
-        remove(home);
-        Files.createDirectories(home);
+        Path home = Directories.fresh(directory.toAbsolutePath().resolve(launch.kind() + "-" + round));
         try (Contender contender = launch.start(home)) {
             List<String> arguments = new ArrayList<>(List.of(
                     launch.kind(),
@@ -128,13 +144,12 @@ public final class ReplicationBenchmark {
                 for (String line : client.printed()) {
                     CellLine.parse(line)
                             .ifPresent(cell -> cells.computeIfAbsent(
-                                            new Key(launch.name(), cell.size(), cell.load(), cell.isWindow()),
-                                            key -> new ArrayList<>())
+                                            new Key(launch, cell.size(), cell.offer()), key -> new ArrayList<>())
                                     .add(cell));
                 }
             }
         }
-        remove(home);
+        Directories.remove(home);
     }
 
     private Report report(String policy, int size, Map<String, String> machine) {
@@ -144,6 +159,9 @@ public final class ReplicationBenchmark {
                 .fact("idle strategy", load.idle() + ", of members and clients alike")
                 .fact("rates", "open loop; latency counts from the intended time")
                 .fact("windows", "closed loop; that many entries in flight")
+                .fact(
+                        "saturation",
+                        "the most that a contender took with any window in that round; open loop at a share of it")
                 .fact("rounds", rounds + " in turns, " + load.seconds() + " s a cell, new processes each")
                 .fact("groups of ours", groups == 0 ? "one for each node" : Integer.toString(groups))
                 .fact(
@@ -161,7 +179,7 @@ public final class ReplicationBenchmark {
                 report.rounds(
                         key.row(),
                         lines.stream().map(ReplicationBenchmark::figures).toList());
-                if (!key.isWindow()) {
+                if (key.offer().kind() == Offer.Kind.RATE) {
                     latencies.add(percentiles(key.row(), lines));
                 }
             }
@@ -196,21 +214,5 @@ public final class ReplicationBenchmark {
             cell.failed(),
             cell.stolenPercent()
         };
-    }
-
-    private static void remove(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
-    }
-
-    /** Returns a file name for a report of a policy and a size. */
-    public static String fileName(String policy, int size) {
-        return String.format(Locale.ROOT, "replication-%s-%d", policy, size);
     }
 }

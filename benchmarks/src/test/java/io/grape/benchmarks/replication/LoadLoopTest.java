@@ -1,9 +1,11 @@
 package io.grape.benchmarks.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.grape.benchmarks.replication.LoadLoop.Cell;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.agrona.concurrent.YieldingIdleStrategy;
@@ -154,17 +156,32 @@ class LoadLoopTest {
     @Test
     void aCellComesThroughAsTheClientPrintedIt() {
         Cell cell = loop.atRate(new Echo(10), 100_000, 0.01);
-        CellLine line = new CellLine(512, 1000, false, cell.perSecond(), cell.failed(), 1.5, cell.latencyNs());
+        CellLine line = new CellLine(
+                512, new Offer(Offer.Kind.RATE, 1000), cell.perSecond(), cell.failed(), 1.5, cell.latencyNs());
 
         assertThat(CellLine.parse(line.print())).contains(line);
         assertThat(CellLine.parse("a line of a log")).isEmpty();
     }
 
     @Test
+    void aShareIsOfTheBestWindowOfItsOwnSize() {
+        Load load = new Load(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield");
+        List<CellLine> cells = new ArrayList<>();
+
+        ClientMain.run(load, loop, new Echo(0), line -> CellLine.parse(line).ifPresent(cells::add));
+
+        assertThat(cells).hasSize(6);
+        for (List<CellLine> ofSize : List.of(cells.subList(0, 3), cells.subList(3, 6))) {
+            double best = Math.max(ofSize.get(0).perSecond(), ofSize.get(1).perSecond());
+            assertThat((double) ofSize.get(2).latencyNs().getTotalCount()).isCloseTo(best * 0.1 * 0.02, within(2.0));
+        }
+    }
+
+    @Test
     void aLoadComesThroughItsArguments() {
-        Load load = new Load(List.of(64, 512), List.of(), List.of(1), 0.5, 2, "yield");
+        Load load = new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield");
 
         assertThat(Load.of(load.arguments())).isEqualTo(load);
-        assertThat(load.totalSeconds()).isEqualTo(3);
+        assertThat(load.totalSeconds()).isEqualTo(4);
     }
 }
