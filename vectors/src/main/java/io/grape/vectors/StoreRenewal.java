@@ -19,8 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Thread: the writer of both stores. Nobody but the builder of its graph reads the second one before {@link #finish}.
  */
 public final class StoreRenewal {
-    /** What a row that is copied counts for, beside one that is passed over. */
-    public static final int COPY_COST = 16;
+    /** What a row that is copied counts for, beside one that is passed over: what is written while those are looked at has to be copied too. */
+    public static final int COPY_COST = 128;
 
     private final PointStore from;
     private final PointStore into;

@@ -93,7 +93,7 @@ class StoreRenewalTest {
         StoreRenewal renewal = new StoreRenewal(from, into);
         TreeMap<Long, Long> atMoment = new TreeMap<>(expected);
         long moment = StoreRenewal.begun(from);
-        while (!renewal.copy(1 + random.nextInt(60))) {
+        while (!renewal.copy(1 + random.nextInt(4 * StoreRenewal.COPY_COST))) {
             for (int i = random.nextInt(5); i > 0; i--) {
                 renewal.ended(0, write(from, random));
                 if (random.nextInt(50) == 0) {
@@ -145,7 +145,8 @@ class StoreRenewalTest {
                 StoreRenewal renewal = new StoreRenewal(from, into);
                 TestVectors.put(from, 1, 2, 1, 2, 3);
                 renewal.ended(0, 1);
-                assertThatThrownBy(() -> renewal.copy(100)).isInstanceOf(VectorsException.class);
+                assertThatThrownBy(() -> renewal.copy(7 * StoreRenewal.COPY_COST))
+                        .isInstanceOf(VectorsException.class);
             }
         }
     }
@@ -158,7 +159,7 @@ class StoreRenewalTest {
             TestVectors.put(from, 1, 1, 1, 2, 3);
             Segment segment = from.rows().segmentsAcquire()[0];
             segment.memory().set(ValueLayout.JAVA_BYTE, segment.vectorOffset(0), (byte) 1);
-            assertThat(renewal.copy(100)).isTrue();
+            assertThat(renewal.copy(7 * StoreRenewal.COPY_COST)).isTrue();
             assertThatThrownBy(renewal::finish)
                     .isInstanceOfSatisfying(
                             VectorsException.class,

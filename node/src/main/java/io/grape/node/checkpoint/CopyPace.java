@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class CopyPace {
     private static final int LEAST_LOOKS = 32 * StoreRenewal.COPY_COST;
-    private static final int MOST_LOOKS = 4 * LEAST_LOOKS;
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1) / LEAST_LOOKS;
+    private static final int MOST_LOOKS = 512 * StoreRenewal.COPY_COST;
+    private static final long MILLISECOND_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LONGEST_WAIT_NS = 4 * MILLISECOND_NS;
 
     private long turnNs;
     private long turnRows;
@@ -25,7 +26,8 @@ final class CopyPace {
 
     /** Returns the looks that the copy may take now, or 0. What is earned beyond a long turn is not saved up. */
     int take(long nowNs, long rows) {
-        long earned = (nowNs - turnNs) / LOOK_NS + 2 * (rows - turnRows) * StoreRenewal.COPY_COST;
+        long waitedNs = Math.min(nowNs - turnNs, LONGEST_WAIT_NS);
+        long earned = waitedNs * LEAST_LOOKS / MILLISECOND_NS + 2 * (rows - turnRows) * StoreRenewal.COPY_COST;
         if (earned < LEAST_LOOKS) {
             return 0;
         }

@@ -29,6 +29,16 @@ class CopyPaceTest {
     }
 
     @Test
+    void itGainsAsMuchOnTheFullTurnsOfAFlood() {
+        assertThat(pace.take(0, 1_000 + 256) / COPY_COST).isEqualTo(512);
+    }
+
+    @Test
+    void aBulkWriteMakesNoLongerTurnOfIt() {
+        assertThat(pace.take(0, 1_000 + 10_000) / COPY_COST).isEqualTo(512);
+    }
+
+    @Test
     void aLongSleepIsNotMadeUpFor() {
         assertThat(pace.take(5_000 * MS, 1_000) / COPY_COST).isEqualTo(128);
         assertThat(pace.take(5_000 * MS, 1_000)).isZero();
