@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A node process whose links and disk are at the conductor's mercy. Takes the arguments of {@code grape serve}; the system property
+ * A node process whose links and disk are at the conductor's mercy. Takes the arguments and the environment of {@code grape serve}; the system property
  * {@code grape.chaos.defect} names a {@link BrokenBuild}.
  */
 final class ChaosNode {
@@ -26,7 +26,7 @@ final class ChaosNode {
         }
         Path file = Path.of(valueOf("--config", arguments)).toAbsolutePath();
         stopWith(Long.parseLong(valueOf("--stop-with", arguments)));
-        NodeConfig config = NodeConfigFile.load(file);
+        NodeConfig config = NodeConfigFile.load(file, System.getenv());
         Path directory = file.resolveSibling("");
         NodeFaults faults = NodeFaults.open(directory);
         NodeSeams seams = new NodeSeams(
