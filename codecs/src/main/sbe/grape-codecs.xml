@@ -934,7 +934,7 @@
             <field name="shards" id="11" type="int32" description="Shards that it owns"/>
             <field name="configurationIndex" id="12" type="int64" description="Version of its members; -1 if no leader has named them yet"/>
         </group>
-        <group name="replicas" id="13" dimensionType="groupSizeEncoding" description="Each node of each group">
+        <group name="replicas" id="13" dimensionType="groupSizeEncoding" description="Each node of each group, of group 0 too">
             <field name="groupId" id="14" type="int32" description="Group"/>
             <field name="nodeId" id="15" type="int32" description="Node"/>
             <field name="role" id="16" type="ReplicaRole" description="What it is"/>

@@ -90,6 +90,7 @@ final class PlacementCalls {
         }
         return new ReplicaPlacement(
                 nodes,
+                replicas.getOrDefault(METADATA, List.of()),
                 bare.stream()
                         .map(group -> with(group, replicas.getOrDefault(group.groupId(), List.of())))
                         .toList());

@@ -6,12 +6,14 @@ import java.util.List;
 /**
  * Where the replicas of the groups stand, and where they should, as the leader of group 0 knows it. Immutable.
  *
- * @param nodes  of the cluster, and those that were removed and have yet to leave it
- * @param groups that hold points
+ * @param nodes    of the cluster, and those that were removed and have yet to leave it
+ * @param metadata the nodes that vote in group 0, are to vote there, or leave it
+ * @param groups   that hold points
  */
-public record ReplicaPlacement(List<Node> nodes, List<Group> groups) {
+public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Group> groups) {
     public ReplicaPlacement {
         nodes = List.copyOf(nodes);
+        metadata = List.copyOf(metadata);
         groups = List.copyOf(groups);
     }
 
@@ -64,8 +66,7 @@ public record ReplicaPlacement(List<Node> nodes, List<Group> groups) {
 
         /** Returns whether its members are those that are wanted. */
         public boolean isSettled() {
-            return configurationIndex >= 0
-                    && replicas.stream().allMatch(replica -> replica.role() == ReplicaRole.VOTER);
+            return configurationIndex >= 0 && areVoters(replicas);
         }
 
         /** Returns whether the node is a member, or is to be one. */
@@ -92,8 +93,12 @@ public record ReplicaPlacement(List<Node> nodes, List<Group> groups) {
         return nodes.stream().anyMatch(node -> node.nodeId() == nodeId);
     }
 
-    /** Returns whether every group stands where it should. */
+    /** Returns whether every group stands where it should, group 0 too. Before that a new node does not make up for the loss of another. */
     public boolean isSettled() {
-        return groups.stream().allMatch(Group::isSettled);
+        return areVoters(metadata) && groups.stream().allMatch(Group::isSettled);
+    }
+
+    private static boolean areVoters(List<Replica> replicas) {
+        return replicas.stream().allMatch(replica -> replica.role() == ReplicaRole.VOTER);
     }
 }

@@ -7,6 +7,7 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.checkpoint.CheckpointCounters;
@@ -78,8 +79,8 @@ class JoiningNodeSystemTest {
         launch(nodeId);
         Await.until("node " + nodeId + " to hold what group 0 says", PATIENCE, () -> {
             try {
-                return client.admin().placement().isSettled()
-                        && !client.admin().placement().groupsOf(nodeId).isEmpty();
+                ReplicaPlacement placement = client.admin().placement();
+                return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
             } catch (GrapeException notNow) {
                 return false;
             }
@@ -101,6 +102,22 @@ class JoiningNodeSystemTest {
         launch(0);
         try (GrapeClient client = connect(0, 1, 2)) {
             join(client, 3);
+        }
+    }
+
+    @Test
+    void aClusterIsNotSettledWhileANodeThatWasAddedHasNoVoteInGroupZero() {
+        members.add(new MemberConfig(0, "localhost:" + TestPorts.free(), false));
+        launch(0);
+        try (GrapeClient client = connect(0)) {
+            Await.until(
+                    "a settled node", PATIENCE, () -> client.admin().placement().isSettled());
+            client.admin().addNode(1, "localhost:" + TestPorts.free());
+            ReplicaPlacement placement = client.admin().placement();
+            assertThat(placement.isSettled()).isFalse();
+            assertThat(placement.metadata())
+                    .extracting(ReplicaPlacement.Replica::nodeId)
+                    .containsExactly(0, 1);
         }
     }
 

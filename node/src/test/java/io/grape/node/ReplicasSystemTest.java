@@ -157,7 +157,9 @@ class ReplicasSystemTest {
                 add(4);
                 await(client, "five groups on five nodes", placement -> standOn(placement, 5, 5));
                 String listed = run("node", "list");
-                assertThat(listed).contains("group 5 of node 4: serving, 0 shards, on 0, 1, 2, 3, 4");
+                assertThat(listed)
+                        .contains("group 0, the metadata: on 0, 1, 2, 3, 4")
+                        .contains("group 5 of node 4: serving, 0 shards, on 0, 1, 2, 3, 4");
                 assertThat(run(ExitCode.REFUSED, "node", "remove", "4"))
                         .contains("NODE_NOT_EMPTY", "./grape node drain 4");
                 // Its own group owns no shard: it may be parked before the first look, and is not counted then.

@@ -23,6 +23,7 @@ final class ReplicaProgress {
 
     /** Prints on which nodes each group stands. */
     static void print(PrintWriter out, ReplicaPlacement placement) {
+        out.println("group 0, the metadata: on " + text(placement.metadata()));
         placement.groups().forEach(group -> out.println(text(group)));
         placement.nodes().stream()
                 .filter(ReplicaPlacement.Node::isDraining)
@@ -33,8 +34,13 @@ final class ReplicaProgress {
                         placement.groupsOf(node.nodeId()).size()));
     }
 
+    private static String text(List<ReplicaPlacement.Replica> replicas) {
+        return replicas.isEmpty()
+                ? "no node"
+                : replicas.stream().map(ReplicaProgress::text).collect(Collectors.joining(", "));
+    }
+
     private static String text(ReplicaPlacement.Group group) {
-        String nodes = group.replicas().stream().map(ReplicaProgress::text).collect(Collectors.joining(", "));
         return String.format(
                 Locale.ROOT,
                 "group %d of node %d: %s, %d shards, on %s%s",
@@ -42,7 +48,7 @@ final class ReplicaProgress {
                 group.home(),
                 group.phase().name().toLowerCase(Locale.ROOT),
                 group.shards(),
-                nodes.isEmpty() ? "no node" : nodes,
+                text(group.replicas()),
                 group.isPinned() ? ", placed by hand" : "");
     }
 

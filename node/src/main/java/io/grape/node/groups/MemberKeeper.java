@@ -1,11 +1,14 @@
 package io.grape.node.groups;
 
 import io.grape.codecs.HotPath;
+import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import io.grape.raft.core.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.agrona.concurrent.Agent;
@@ -42,6 +45,34 @@ public final class MemberKeeper implements Agent {
         this.cluster = cluster;
         this.clock = clock;
         this.nextNs = clock.nanoTime();
+    }
+
+    /**
+     * Says how far the members of group 0 are from what is wanted. A node counts as a voter only once the change that makes it one is over and
+     * committed: until then the voters before it still need a majority of their own. Learners for which no vote is left are not named.
+     *
+     * @param metadata group 0, on its leader
+     * @param nodes    that stay in the cluster
+     * @return by ascending node
+     */
+    public static Map<Integer, ReplicaRole> roles(RaftGroup metadata, List<Integer> nodes) {
+        Membership members = metadata.committedMembership();
+        Map<Integer, ReplicaRole> roles = new TreeMap<>();
+        for (int i = 0; i < members.memberCount(); i++) {
+            if (!nodes.contains(members.member(i))) {
+                roles.put(members.member(i), ReplicaRole.LEAVING);
+            }
+        }
+        for (int nodeId : nodes) {
+            if (members.votesInEverySet(nodeId)) {
+                roles.put(nodeId, ReplicaRole.VOTER);
+            } else if (!members.isMember(nodeId)) {
+                roles.put(nodeId, ReplicaRole.WANTED);
+            } else if (members.isIncoming(nodeId) || members.incomingCount() < MAX_VOTERS) {
+                roles.put(nodeId, ReplicaRole.LEARNER);
+            }
+        }
+        return roles;
     }
 
     @Override

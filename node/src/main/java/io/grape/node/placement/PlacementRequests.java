@@ -12,13 +12,14 @@ import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.node.groups.AdminRequests;
 import io.grape.node.groups.ClusterState;
 import io.grape.node.groups.HostedGroup;
+import io.grape.node.groups.HostedGroups;
+import io.grape.node.groups.MemberKeeper;
 import io.grape.node.groups.Proposals;
 import io.grape.node.groups.ReplicaView;
 import io.grape.node.session.AwaitedWishes;
 import io.grape.node.session.AwaitedWishes.Asker;
 import io.grape.node.session.ReplyPublisher;
 import io.grape.raft.core.RaftGroup;
-import io.grape.raft.core.membership.Membership;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
@@ -231,12 +232,10 @@ public final class PlacementRequests implements AdminRequests {
     private void answer(long sessionId, long correlationId) {
         ReplicaView view = cluster.replicas();
         List<Integer> stay = cluster.nodes();
+        Map<Integer, ReplicaRole> ofMetadata = MemberKeeper.roles(members, stay);
         TreeSet<Integer> nodes = new TreeSet<>(stay);
-        Membership current = members.membership();
-        for (int i = 0; i < current.memberCount(); i++) {
-            // One that was removed is named until it has really left: it must not be stopped before.
-            nodes.add(current.member(i));
-        }
+        // One that was removed is named until it has really left: it must not be stopped before.
+        nodes.addAll(ofMetadata.keySet());
         reply.wrapAndApplyHeader(buffer, 0, replyHeader).sessionId(sessionId).correlationId(correlationId);
         PlacementReplyEncoder.NodesEncoder eachNode = reply.nodesCount(nodes.size());
         for (int nodeId : nodes) {
@@ -245,7 +244,7 @@ public final class PlacementRequests implements AdminRequests {
         int[] shards = shards(view);
         PlacementReplyEncoder.GroupsEncoder eachGroup =
                 reply.groupsCount(view.groups().size());
-        int replicas = 0;
+        int replicas = ofMetadata.size();
         for (int i = 0; i < shards.length; i++) {
             GroupReplicas group = view.groups().get(i);
             replicas += roles(group).size();
@@ -259,15 +258,15 @@ public final class PlacementRequests implements AdminRequests {
                     .configurationIndex(group.configurationIndex());
         }
         PlacementReplyEncoder.ReplicasEncoder eachReplica = reply.replicasCount(replicas);
-        for (GroupReplicas group : view.groups()) {
-            roles(group)
-                    .forEach((nodeId, role) -> eachReplica
-                            .next()
-                            .groupId(group.groupId())
-                            .nodeId(nodeId)
-                            .role(role));
-        }
+        encode(eachReplica, HostedGroups.METADATA, ofMetadata);
+        view.groups().forEach(group -> encode(eachReplica, group.groupId(), roles(group)));
         replies.send(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + reply.encodedLength());
+    }
+
+    private static void encode(
+            PlacementReplyEncoder.ReplicasEncoder each, int groupId, Map<Integer, ReplicaRole> roles) {
+        roles.forEach(
+                (nodeId, role) -> each.next().groupId(groupId).nodeId(nodeId).role(role));
     }
 
     private int[] shards(ReplicaView view) {

@@ -134,6 +134,10 @@ public final class ReplicaKeeper implements Agent {
 
     private boolean keep(int i, GroupReplicas told, long nowNs) {
         RaftGroup group = groups[i];
+        if (isSettled(group, told)) {
+            return false;
+        }
+        areAllSettled = false;
         boolean isMine = told.phase() == GroupPhase.FORMING
                 && !told.isReported()
                 && told.home() == group.config().nodeId();
@@ -141,10 +145,6 @@ public final class ReplicaKeeper implements Agent {
             LOG.info("group={} is founded here", told.groupId());
             return true;
         }
-        if (isSettled(group, told)) {
-            return false;
-        }
-        areAllSettled = false;
         boolean maySpeak = group.role() == Role.LEADER
                 && group.commitIndex() >= group.termStartIndex()
                 && !group.isMembershipChanging();

@@ -2,6 +2,8 @@ package io.grape.node.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.node.groups.MemberKeeper;
 import io.grape.raft.core.RaftGroup;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
@@ -9,6 +11,7 @@ import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.replicas.PlacementPlan;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +25,38 @@ class PlacementDutyTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void theLeaderOfGroupZeroMayDieAsSoonAsItCallsAThirdNodeAVoter() throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 2, 1, EVERYWHERE)) {
+            cluster.changeNode(3, "localhost:3", false);
+            PlacementNode leader = cluster.decider();
+            Supplier<ReplicaRole> third = () ->
+                    MemberKeeper.roles(leader.raft(0), leader.cluster().nodes()).get(3);
+            assertThat(third.get()).isEqualTo(ReplicaRole.LEARNER);
+            cluster.start(3);
+            cluster.run("a third voter", () -> third.get() == ReplicaRole.VOTER);
+            cluster.kill(leader.nodeId());
+            cluster.assertWorks(0);
+        }
+    }
+
+    @Test
+    void theFounderOfAGroupDoesNotRestBeforeItHasReportedIt() throws Exception {
+        // Only if all of its other groups are settled by then, which depends on when it starts.
+        for (int lateMs = 0; lateMs < 200; lateMs += 40) {
+            try (PlacementCluster cluster = new PlacementCluster(directory.resolve("" + lateMs), 1, 1, EVERYWHERE)) {
+                cluster.changeNode(2, "localhost:2", false);
+                cluster.pass(lateMs);
+                cluster.start(2);
+                cluster.run("a leader of the new group", () -> cluster.leader(2) == 2);
+                cluster.pass(200);
+                assertThat(cluster.told(2).isReported())
+                        .as("started %d ms late", lateMs)
+                        .isTrue();
+            }
+        }
+    }
 
     @Test
     void aNodeAloneGrowsToFiveAndEachLeadsAGroupOfItsOwn() throws Exception {

@@ -428,9 +428,9 @@ public final class RaftGroup {
         return state.membership();
     }
 
-    /** Returns whether this replica's disk is the member of its name, so that it may vote. */
-    public boolean isJoined() {
-        return state.lives.isJoined();
+    /** Returns the members as of the commit index, which no later leader takes back. */
+    public Membership committedMembership() {
+        return state.history.at(state.commitIndex);
     }
 
     /** Returns the configuration that the replica was built with. */

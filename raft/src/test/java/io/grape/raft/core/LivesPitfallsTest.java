@@ -112,13 +112,17 @@ class LivesPitfallsTest extends PitfallTests {
         assertThat(only(replica.tick(0), Sent.Introduction.class)).hasSize(2);
         confirm(replica, 1);
         replica.tick(MS);
-        assertThat(replica.group.isJoined()).as("a majority is not enough").isFalse();
+        assertThat(replica.group.state().lives.isJoined())
+                .as("a majority is not enough")
+                .isFalse();
         confirm(replica, 2);
         replica.tick(MS);
-        assertThat(replica.group.isJoined()).isTrue();
+        assertThat(replica.group.state().lives.isJoined()).isTrue();
         replica.durable();
         replica.restart();
-        assertThat(replica.group.isJoined()).as("it stays so over restarts").isTrue();
+        assertThat(replica.group.state().lives.isJoined())
+                .as("it stays so over restarts")
+                .isTrue();
     }
 
     @Test
@@ -129,7 +133,7 @@ class LivesPitfallsTest extends PitfallTests {
         replica.introduction(1, LifeVerdict.ASKED, 0, 0);
         confirm(replica, 2);
         replica.tick(MS);
-        assertThat(replica.group.isJoined()).isFalse();
+        assertThat(replica.group.state().lives.isJoined()).isFalse();
     }
 
     @Test
@@ -140,22 +144,22 @@ class LivesPitfallsTest extends PitfallTests {
         wiped.introduction(2, LifeVerdict.OTHER_DISK, DISK, LIFE);
         confirm(wiped, 2);
         wiped.tick(MS);
-        assertThat(wiped.group.isJoined()).isFalse();
+        assertThat(wiped.group.state().lives.isJoined()).isFalse();
     }
 
     @Test
     void pitfall31ASingleMemberFormsAtOnceAndAWaitingOneCanBeOverridden() {
         TestReplica alone = onNewDisk(1);
         alone.tick(0);
-        assertThat(alone.group.isJoined()).isTrue();
+        assertThat(alone.group.state().lives.isJoined()).isTrue();
         TestReplica replica = new TestReplica(configOf(3, Formation.WITHOUT_ABSENT), rules);
         confirm(replica, 1);
         replica.tick(MS);
-        assertThat(replica.group.isJoined())
+        assertThat(replica.group.state().lives.isJoined())
                 .as("the absent one gets an election timeout")
                 .isFalse();
         replica.tick(100 * MS);
-        assertThat(replica.group.isJoined()).isTrue();
+        assertThat(replica.group.state().lives.isJoined()).isTrue();
     }
 
     @Test
@@ -258,13 +262,15 @@ class LivesPitfallsTest extends PitfallTests {
         wiped.durable();
         Membership bound = Membership.ofVoters(List.of(0, 1, 2)).withDisk(0, 999);
         wiped.appendConfiguration(1, 1, 0, 0, bound);
-        assertThat(wiped.group.isJoined()).isFalse();
+        assertThat(wiped.group.state().lives.isJoined()).isFalse();
         TestReplica added = onNewDisk(3);
         as(added, 1);
         added.introduction(1, LifeVerdict.ASKED, 0, 0);
         added.durable();
         added.appendConfiguration(1, 1, 0, 0, bound.withDisk(0, DISK));
-        assertThat(added.group.isJoined()).as("taken in through the log").isTrue();
+        assertThat(added.group.state().lives.isJoined())
+                .as("taken in through the log")
+                .isTrue();
     }
 
     @Test
@@ -316,7 +322,7 @@ class LivesPitfallsTest extends PitfallTests {
         copy.durable();
         assertThat(copy.voteRequest(1, 1, 0, 0, false, false)).isEmpty();
         copy.restart();
-        assertThat(copy.group.isJoined()).isFalse();
+        assertThat(copy.group.state().lives.isJoined()).isFalse();
     }
 
     @Test

@@ -31,7 +31,7 @@ class LivesScenario {
         for (int ms = 0; ms < 20; ms++) {
             cluster.step();
         }
-        assertThat(cluster.replicas).allMatch(r -> r.group.isJoined());
+        assertThat(cluster.replicas).allMatch(r -> r.group.state().lives.isJoined());
         SimReplica leader = cluster.awaitLeader();
         assertThat(cluster.nowNs).as("one election timeout, as ever").isLessThan(300 * SimCluster.MS);
         cluster.run(20);
@@ -45,18 +45,18 @@ class LivesScenario {
         cluster.isolate(2);
         cluster.run(1_000);
         assertThat(cluster.leader()).isNull();
-        assertThat(cluster.replicas).noneMatch(r -> r.group.isJoined());
+        assertThat(cluster.replicas).noneMatch(r -> r.group.state().lives.isJoined());
         cluster.healNetwork();
         cluster.makeProgress();
-        assertThat(cluster.replicas).allMatch(r -> r.group.isJoined());
+        assertThat(cluster.replicas).allMatch(r -> r.group.state().lives.isJoined());
     }
 
     @Test
     void aWipedNodeAndOneThatWasNeverUpDoNotElectEachOther() {
         SimCluster cluster = SimCluster.ofDisks(3, 3, 5, RaftRules.PAPER);
         // Node 2 is heard once, so that the others form, and then it is cut off.
-        while (!cluster.replicas.get(0).group.isJoined()
-                || !cluster.replicas.get(1).group.isJoined()) {
+        while (!cluster.replicas.get(0).group.state().lives.isJoined()
+                || !cluster.replicas.get(1).group.state().lives.isJoined()) {
             cluster.step();
         }
         cluster.isolate(2);
@@ -88,14 +88,14 @@ class LivesScenario {
         cluster.crash(wiped.nodeId);
         wiped.restartWiped(cluster.nowNs);
         cluster.run(500);
-        assertThat(wiped.group.isJoined()).isFalse();
+        assertThat(wiped.group.state().lives.isJoined()).isFalse();
         List<Integer> rest = List.of(cluster.leader().nodeId, other.nodeId);
         cluster.changeTo(Membership.ofVoters(rest));
         cluster.changeTo(Membership.of(rest, List.of(wiped.nodeId)));
         cluster.run(100);
         cluster.changeTo(Membership.ofVoters(List.of(0, 1, 2)));
         cluster.makeProgress();
-        assertThat(wiped.group.isJoined()).isTrue();
+        assertThat(wiped.group.state().lives.isJoined()).isTrue();
         assertThat(cluster.leader().group.membership().diskId(wiped.nodeId))
                 .isEqualTo(wiped.life().diskId());
         cluster.crash(other.nodeId);
@@ -118,13 +118,13 @@ class LivesScenario {
         cluster.crash(victim.nodeId);
         victim.restartFrom(copy, lifeOfCopy, cluster.nowNs);
         cluster.run(200);
-        assertThat(victim.group.isJoined()).isFalse();
+        assertThat(victim.group.state().lives.isJoined()).isFalse();
         cluster.crash(victim.nodeId);
         cluster.restart(victim.nodeId);
         cluster.crash(victim.nodeId);
         cluster.restart(victim.nodeId);
         cluster.run(200);
-        assertThat(victim.group.isJoined())
+        assertThat(victim.group.state().lives.isJoined())
                 .as("not even once its start counter has overtaken")
                 .isFalse();
         SimReplica other =
@@ -146,7 +146,7 @@ class LivesScenario {
             cluster.restart(victim.nodeId);
             cluster.run(60);
             assertThat(victim.group.commitIndex()).isGreaterThanOrEqualTo(index);
-            assertThat(victim.group.isJoined()).isTrue();
+            assertThat(victim.group.state().lives.isJoined()).isTrue();
         }
     }
 

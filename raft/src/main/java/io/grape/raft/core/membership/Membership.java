@@ -135,6 +135,11 @@ public final class Membership {
         return contains(incoming, nodeId);
     }
 
+    /** Returns whether the node's vote counts in every majority that is needed: during a change, in both sets. */
+    public boolean votesInEverySet(int nodeId) {
+        return contains(incoming, nodeId) && (!isJoint() || contains(outgoing, nodeId));
+    }
+
     /** Returns whether the node is a voter or a learner. */
     public boolean isMember(int nodeId) {
         return contains(members, nodeId);
