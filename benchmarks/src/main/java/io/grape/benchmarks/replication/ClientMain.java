@@ -3,6 +3,7 @@ package io.grape.benchmarks.replication;
 import io.grape.benchmarks.replication.LoadLoop.Cell;
 import io.grape.benchmarks.report.StolenTime;
 import io.grape.transport.driver.IdleMode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +19,7 @@ final class ClientMain {
 
     private ClientMain() {}
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws IOException {
         Load load = Load.of(Arrays.asList(arguments).subList(3, arguments.length));
         LoadLoop loop = new LoadLoop(IdleMode.of(load.idle()).newStrategy());
         try (LogClient client = connect(arguments, load, loop)) {
@@ -55,10 +56,11 @@ final class ClientMain {
         }
     }
 
-    private static LogClient connect(String[] arguments, Load load, LoadLoop loop) {
+    private static LogClient connect(String[] arguments, Load load, LoadLoop loop) throws IOException {
         return switch (arguments[0]) {
             case GrapeContender.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), load.idle(), loop);
             case AeronContender.NAME -> new AeronLogClient(arguments[1], load.idle(), Path.of(arguments[2]), loop);
+            case BareContender.NAME -> BareContender.Client.connect(arguments[1], loop);
             default -> client(RaftLibrary.named(arguments[0]).orElseThrow(), arguments[1], loop);
         };
     }

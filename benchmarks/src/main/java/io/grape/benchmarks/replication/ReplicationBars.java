@@ -38,16 +38,19 @@ final class ReplicationBars {
             Column.lower("p50, of the peer's", 2),
             Column.lower("p99, of the peer's", 2),
             Column.higher("entries/s, of the peer's", 2),
-            Column.lower("our p99 ms", 1),
+            Column.lower("own p99 ms", 1),
             Column.lower("bars missed", 0));
 
     private final Report report;
     private final double p50Bar;
     private final Map<String, List<Boolean>> verdicts = new LinkedHashMap<>();
 
-    /** @param policy force or none */
-    ReplicationBars(String policy) {
-        this.report = new Report("Replication against its bars, durability " + policy, COLUMNS)
+    /**
+     * @param judged name of the contender
+     * @param policy force or none
+     */
+    ReplicationBars(String judged, String policy) {
+        this.report = new Report("Replication against its bars: " + judged, COLUMNS)
                 .fact("the peer", "Aeron Cluster; a ratio is one of medians");
         this.p50Bar = policy.equals("force") ? P50_FORCED : LATENCY;
     }

@@ -24,7 +24,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class ReplicationBenchmark {
     /** The names of all peers, with commas between them. */
-    public static final String PEERS = "aeron-cluster,sofa-jraft,ratis";
+    public static final String PEERS = "aeron-cluster,bare-log,sofa-jraft,ratis";
 
     static final int MEMBERS = 3;
 
@@ -69,15 +69,16 @@ public final class ReplicationBenchmark {
      * @param policy     force or none
      * @param peers      beside ours, of {@link #PEERS}
      * @param groups     of ours
-     * @return by the names of their files: a report for each size, and one of {@link ReplicationBars the bars}
+     * @return by the names of their files: a report for each size, and one of {@link ReplicationBars the bars} for ours and for the bare log
      * @throws IOException if a process fails; with what it printed last
      */
     public static Map<String, Report> run(
             Path directory, String policy, List<String> peers, int groups, Load load, int rounds) throws IOException {
         List<Contender.Launch> contenders = new ArrayList<>();
         contenders.add(new GrapeContender.Ours(policy, load.idle(), groups));
+        boolean forces = policy.equals("force");
         for (String peer : peers) {
-            contenders.add(peer(peer, policy.equals("force"), load, directory));
+            contenders.add(peer(peer, forces, load, directory));
         }
         ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, load, rounds, groups);
         Map<String, String> machine = machine(directory);
@@ -90,15 +91,21 @@ public final class ReplicationBenchmark {
         for (int size : load.sizes()) {
             reports.put("replication-" + policy + "-" + size, benchmark.report(policy, size, machine));
         }
-        reports.put("replication-" + policy + "-bars", benchmark.bars(policy));
+        reports.put("replication-" + policy + "-bars", benchmark.bars(policy, contenders.getFirst()));
+        if (peers.contains(BareContender.NAME)) {
+            // A bar that this misses too says more of the machine than of us.
+            reports.put(
+                    "replication-" + policy + "-bars-bare",
+                    benchmark.bars(policy, new BareContender.Yardstick(forces)));
+        }
         return reports;
     }
 
-    private Report bars(String policy) {
-        ReplicationBars bars = new ReplicationBars(policy);
-        cells.forEach((key, ours) -> {
-            if (key.contender().kind().equals(GrapeContender.NAME)) {
-                bars.add(ours, cellsOf(AeronContender.NAME, key));
+    private Report bars(String policy, Contender.Launch judged) {
+        ReplicationBars bars = new ReplicationBars(judged.name(), policy);
+        cells.forEach((key, own) -> {
+            if (key.contender().equals(judged)) {
+                bars.add(own, cellsOf(AeronContender.NAME, key));
             }
         });
         return bars.report();
@@ -116,6 +123,9 @@ public final class ReplicationBenchmark {
     private static Contender.Launch peer(String name, boolean forces, Load load, Path directory) throws IOException {
         if (name.equals(AeronContender.NAME)) {
             return new AeronContender.Theirs(forces ? 1 : 0, load.idle());
+        }
+        if (name.equals(BareContender.NAME)) {
+            return new BareContender.Yardstick(forces);
         }
         RaftLibrary library = RaftLibrary.named(name)
                 .orElseThrow(() -> new IOException("no peer '" + name + "'; there are " + PEERS));
@@ -168,6 +178,9 @@ public final class ReplicationBenchmark {
                         "ours",
                         "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
                 .fact("Aeron Cluster", "a message of that many bytes, echoed by the clustered service")
+                .fact(
+                        "bare log",
+                        "sockets, a write and its force, and no consensus: what the machine allows; its threads block")
                 .fact(
                         "SOFAJRaft, Apache Ratis",
                         "an entry of that many bytes over its own RPC, answered by a state machine that does nothing;"

@@ -12,7 +12,7 @@ class ReplicationBarsTest {
     private static final Offer RATE = new Offer(Offer.Kind.RATE, 1000);
     private static final Offer WINDOW = new Offer(Offer.Kind.WINDOW, 64);
 
-    private final ReplicationBars bars = new ReplicationBars("force");
+    private final ReplicationBars bars = new ReplicationBars("Grape", "force");
 
     private static CellLine round(int size, Offer offer, double perSecond, int p50Ms, int p99Ms, long failed) {
         Histogram latencyNs = new Histogram(5);
@@ -49,7 +49,7 @@ class ReplicationBarsTest {
 
     @Test
     void withoutAForceTheMedianMayBeNearerToThePeers() {
-        ReplicationBars none = new ReplicationBars("none");
+        ReplicationBars none = new ReplicationBars("Grape", "none");
 
         none.add(once(64, RATE, 1000, 7, 7), once(64, RATE, 1000, 10, 10));
 
