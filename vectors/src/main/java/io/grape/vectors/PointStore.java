@@ -181,7 +181,7 @@ public final class PointStore implements AutoCloseable {
 
     /**
      * Says that the next upserts bring these vectors, which lie one behind the other from {@code offset}, in this order: together they
-     * are written faster. Writer only. Throws as {@link #upsert}.
+     * are written faster, and a few wait for no huge page. Writer only. Throws as {@link #upsert}.
      */
     @HotPath
     public void announce(int count, DirectBuffer vectors, int offset) {

@@ -158,6 +158,11 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
+    /** Returns where the page ends that holds a byte, or the file if that is sooner; the length of a page is a power of two. */
+    long endOfPage(long offset, int pageBytes) {
+        return Math.min(bytes(), (offset & -pageBytes) + pageBytes);
+    }
+
     /**
      * Writes zeros as {@link #zeroFill} does, up to the end of a huge page.
      *
@@ -165,7 +170,7 @@ public final class MappedFile implements AutoCloseable {
      * @return where the zeros end
      */
     public long zeroFillAhead(long from, long to, long limit) {
-        long end = Math.min(limit, (to + HUGE_PAGE_BYTES - 1) & -HUGE_PAGE_BYTES);
+        long end = Math.min(limit, endOfPage(to - 1, HUGE_PAGE_BYTES));
         zeroFill(from, end);
         return end;
     }

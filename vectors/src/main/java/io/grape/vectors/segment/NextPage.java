@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the huge page that a file's writer needs next filled with zeros by another thread. The system takes milliseconds to find and clear 2 MiB, and
+ * Has the page that a file's writer needs next filled with zeros by another thread. The system takes milliseconds to find and clear 2 MiB, and
  * every entry behind the one that needs them would wait as long.
  *
  * <p>Nothing depends on the helper: what it has not begun when the writer {@link #take takes} the page is left to the writer, and no zero is
@@ -19,6 +19,7 @@ final class NextPage implements Runnable {
     private final Executor helper;
     private boolean isWanted;
     private long from;
+    private long to;
     private long filledTo;
 
     /** @param helper may be late, or never come */
@@ -27,13 +28,14 @@ final class NextPage implements Runnable {
         this.helper = helper;
     }
 
-    /** Asks for the page that begins at an offset, if one does. The writer leaves it alone until it has taken it. */
-    void want(long offset) {
-        if (offset % MappedFile.HUGE_PAGE_BYTES != 0 || offset >= file.bytes()) {
+    /** Asks for {@code [begin, end)}, unless that is empty. The writer leaves it alone until it has taken it. */
+    void want(long begin, long end) {
+        if (begin >= end) {
             return;
         }
         synchronized (this) {
-            from = offset;
+            from = begin;
+            to = end;
             isWanted = true;
         }
         helper.execute(this);
@@ -51,7 +53,6 @@ final class NextPage implements Runnable {
             return;
         }
         isWanted = false;
-        long to = Math.min(file.bytes(), from + MappedFile.HUGE_PAGE_BYTES);
         try {
             file.zeroFillBeside(from, to);
             filledTo = to;

@@ -120,7 +120,7 @@ public final class RowTable implements AutoCloseable {
     }
 
     /**
-     * Writes the vectors of the next rows ahead, if they are enough to be worth it. Writer only.
+     * Writes the vectors of the next rows ahead, if they are enough to be worth it; if not, makes room for them in small pages. Writer only.
      *
      * @param vectors holds them one behind the other from {@code offset}
      * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing visible changed then
@@ -129,6 +129,8 @@ public final class RowTable implements AutoCloseable {
     public void writeAhead(int count, DirectBuffer vectors, int offset) {
         if (ahead.isWorthIt(count)) {
             ahead.write(lastSegment(), count, vectors, offset);
+        } else if (count > 0) {
+            lastSegment().prepareFewVectors(count);
         }
     }
 

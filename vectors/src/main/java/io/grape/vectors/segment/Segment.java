@@ -29,6 +29,9 @@ public final class Segment implements AutoCloseable {
     /** Within the page that the first vectors share with other columns, which cannot be a huge one: a node may have a thousand small stores. */
     private static final int FIRST_AHEAD_BYTES = 1 << 17;
 
+    /** Of vectors that come a few at a time; smaller ones gained nothing more. */
+    static final int SMALL_PAGE_BYTES = 1 << 19;
+
     private static final int LINE_BYTES = 64;
 
     static {
@@ -171,30 +174,45 @@ public final class Segment implements AutoCloseable {
         if (row >= preparedRows) {
             prepareAhead(row);
         }
-        prepareVectors(row + 1);
+        prepareVectors(row + 1, MappedFile.HUGE_PAGE_BYTES);
     }
 
     /**
-     * In huge pages. Besides what that spares searches, the system interrupts every core of the process for each page that it writes to the
+     * Has the vectors of the next rows lie in small pages, for a short write that somebody waits for: all replicas would clear a huge page in the
+     * same moment, and hold up the writes behind it (docs/adr/0096). Writer only; throws as {@link #prepareRow}.
+     */
+    @HotPath
+    void prepareFewVectors(int count) {
+        prepareVectors(rowsAcquire() + count, SMALL_PAGE_BYTES);
+    }
+
+    /**
+     * As a rule in huge pages. Besides what that spares searches, the system interrupts every core of the process for each page that it writes to the
      * disk.
      */
     @HotPath
-    private void prepareVectors(int endRow) {
-        // A kernel reads a few rows beyond the last, and what is read before it is written gets small pages.
+    private void prepareVectors(int endRow, int pageBytes) {
+        // A kernel reads a few rows beyond the last, and what is read before it is written gets the smallest pages.
         long to = vectorOffset(Math.min(layout.rowCapacity(), endRow + SegmentLayout.ROW_MULTIPLE));
         if (to > preparedVectors) {
-            preparePages(to);
+            preparePages(to, pageBytes);
         }
     }
 
-    private void preparePages(long to) {
+    private void preparePages(long to, int pageBytes) {
         preparedVectors = Math.max(preparedVectors, nextPage.take());
         if (to > preparedVectors) {
-            boolean isFirstPage = (to - 1) / MappedFile.HUGE_PAGE_BYTES == vectorOffset / MappedFile.HUGE_PAGE_BYTES;
-            long limit = isFirstPage ? Math.min(to + FIRST_AHEAD_BYTES, layout.fileBytes()) : layout.fileBytes();
-            preparedVectors = file.zeroFillAhead(preparedVectors, to, limit);
+            long end = file.endOfPage(to - 1, isInFirstPage(to - 1) ? FIRST_AHEAD_BYTES : pageBytes);
+            file.zeroFill(preparedVectors, end);
+            preparedVectors = end;
         }
-        nextPage.want(preparedVectors);
+        if (!isInFirstPage(preparedVectors)) {
+            nextPage.want(preparedVectors, file.endOfPage(preparedVectors, pageBytes));
+        }
+    }
+
+    private boolean isInFirstPage(long offset) {
+        return offset / MappedFile.HUGE_PAGE_BYTES == vectorOffset / MappedFile.HUGE_PAGE_BYTES;
     }
 
     private void prepareAhead(int row) {
@@ -222,7 +240,7 @@ public final class Segment implements AutoCloseable {
      */
     @HotPath
     void writeVectors(int row, ByteBuffer rows) {
-        prepareVectors(row + rows.remaining() / layout.strideBytes());
+        prepareVectors(row + rows.remaining() / layout.strideBytes(), MappedFile.HUGE_PAGE_BYTES);
         file.write(rows, vectorOffset(row));
     }
 

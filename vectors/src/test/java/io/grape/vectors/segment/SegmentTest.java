@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,53 @@ class SegmentTest {
                 segment.prepareRow(row);
             }
             assertZerosEndAt(segment, 2 * HUGE);
+        }
+    }
+
+    @Test
+    void shortWritesTakeASmallPageAtATimeAndABatchBehindThemHugeOnesAgain() {
+        try (Segment segment = fullOfOnes()) {
+            int rows = 0;
+            while (segment.vectorOffset(rows) < HUGE) {
+                segment.prepareFewVectors(1);
+                segment.prepareRow(rows);
+                segment.rowsRelease(++rows);
+            }
+            assertZerosEndAt(segment, HUGE + Segment.SMALL_PAGE_BYTES);
+            asked.removeLast().run();
+            assertZerosEndAt(segment, HUGE + 2 * Segment.SMALL_PAGE_BYTES);
+
+            segment.writeVectors(rows, ByteBuffer.allocate(3_000 * STRIDE));
+
+            assertZerosEndAt(segment, 2 * HUGE);
+            asked.removeLast().run();
+            assertZerosEndAt(segment, 3 * HUGE);
+        }
+    }
+
+    @Test
+    void noZeroFallsOnARowHoweverPagesOfBothSizesAndTheHelperTakeTurns() {
+        Random random = new Random(96);
+        try (Segment segment = fullOfOnes()) {
+            for (int row = 0; row < LAYOUT.rowCapacity(); row++) {
+                if (random.nextInt(4) > 0) {
+                    segment.prepareFewVectors(1);
+                }
+                segment.prepareRow(row);
+                long last = segment.vectorOffset(row + 1) - 1;
+                assertThat(segment.memory().get(JAVA_BYTE, last))
+                        .as("row %d was prepared", row)
+                        .isZero();
+                segment.memory().set(JAVA_BYTE, last, (byte) 7);
+                segment.rowsRelease(row + 1);
+                if (!asked.isEmpty() && random.nextInt(1_500) == 0) {
+                    asked.removeFirst().run();
+                }
+            }
+            for (int row = 1; row <= LAYOUT.rowCapacity(); row++) {
+                assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(row) - 1))
+                        .isEqualTo((byte) 7);
+            }
         }
     }
 
