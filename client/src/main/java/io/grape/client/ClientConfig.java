@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * How a client reaches a cluster.
  *
  * @param endpoints       "host:port" of one node or more; the rest of the cluster is learnt from them; "ipc" is the node
- *                        that shares {@code aeronDirectory} and serves clients over shared memory
+ *                        that shares {@code aeronDirectory} and serves clients over shared memory. Reads that any replica may answer
+ *                        stay with the first if it is the only one, or "ipc"; else they are spread over the cluster
  * @param clientId        identity for exactly-once writes, unique for ever; 0 draws a random one
  * @param firstSequence   sequence of the first write; 1, unless a stable {@code clientId} wrote before: then one more
  *                        than {@link GrapeClient#lastSequence()} was, because an old sequence is answered with its old

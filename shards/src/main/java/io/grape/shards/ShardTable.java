@@ -128,6 +128,18 @@ public final class ShardTable {
         return slot < 0 ? ShardGroup.NO_LEADER : groups[slot].leaderNodeId();
     }
 
+    /** Returns whether a node held a replica of a group when the table was made. Allocates nothing. */
+    public boolean isMember(int groupId, int nodeId) {
+        int slot = slotOf(groupId);
+        List<Integer> members = slot < 0 ? List.of() : groups[slot].members();
+        for (int i = 0; i < members.size(); i++) {
+            if (members.get(i) == nodeId) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the number of groups that are named, with or without shards. */
     @HotPath
     public int groupCount() {

@@ -105,6 +105,7 @@ final class AllCommand implements Callable<Integer> {
                 "recovery",
                 "kernels",
                 "placement",
+                "balance",
                 "arrivals",
                 "ingest",
                 "replication",

@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             AllCommand.class,
             ArrivalsCommand.class,
+            BalanceCommand.class,
             CompareCommand.class,
             EmbedCommand.class,
             IngestBenchCommand.class,

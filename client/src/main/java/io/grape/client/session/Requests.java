@@ -162,7 +162,7 @@ final class Requests implements Sessions.Listener {
     private @Nullable NodeSession route(RequestSlot slot) {
         return switch (slot.target) {
             case RequestSlot.LEADER -> sessions.leader(slot.groupId);
-            case RequestSlot.ANY_NODE -> sessions.any();
+            case RequestSlot.ANY_NODE -> sessions.replica(slot.groupId);
             default -> sessions.openSession(slot.target);
         };
     }

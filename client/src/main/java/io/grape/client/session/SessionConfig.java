@@ -36,4 +36,9 @@ public record SessionConfig(
             throw new IllegalArgumentException("attemptTimeoutNs and firstSequence must be above 0");
         }
     }
+
+    /** Returns whether the first endpoint was chosen for itself: it is the only one, or reached through shared memory. */
+    boolean hasOwnNode() {
+        return endpoints.size() == 1 || endpoints.getFirst().equals(ClientNetwork.IPC_ENDPOINT);
+    }
 }

@@ -334,6 +334,30 @@ final class Sessions {
         return nodeId == LeaderTracker.UNKNOWN ? null : openSession(nodeId);
     }
 
+    /**
+     * Returns the open session for a read that any replica of a group may answer, or null. A client that has a node of its own stays with it, as far
+     * as that holds the group. Others ask leaders, because those are spread over the nodes, but need none (docs/adr/0098).
+     */
+    @Nullable
+    NodeSession replica(int groupId) {
+        ShardTable table = view.table();
+        NodeSession first = any();
+        if (first == null || table == null || groupId == Leaders.METADATA) {
+            return first;
+        }
+        if (config.hasOwnNode() && table.isMember(groupId, first.nodeId())) {
+            return first;
+        }
+        NodeSession chosen = leader(groupId);
+        for (int i = 0; chosen == null && i < sessions.size(); i++) {
+            NodeSession session = sessions.get(i);
+            if (session.isOpen() && table.isMember(groupId, session.nodeId())) {
+                chosen = session;
+            }
+        }
+        return chosen == null ? first : chosen;
+    }
+
     /** Returns the first open session: always the same one while it lasts. */
     @Nullable
     NodeSession any() {

@@ -8,6 +8,8 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.SessionStatus;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardTable;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.SendOutcome;
 import java.util.HashMap;
@@ -26,12 +28,7 @@ class SessionsTest {
     private final Map<String, Long> links = new HashMap<>();
 
     private final Map<Integer, String> members = new TreeMap<>(Map.of(1, "node1:9000"));
-    private final Sessions sessions = new Sessions(
-            new SessionConfig(List.of("node1:9000"), 99, 1, SECOND_NS, 2, false, new byte[0]),
-            new Links(),
-            new CorrelationIds(1),
-            new ClientView(),
-            new Leaders());
+    private Sessions sessions = given("node1:9000");
     private final Map<String, Long> refusals = new HashMap<>();
     private long nowNs;
 
@@ -88,6 +85,31 @@ class SessionsTest {
         public void close() {}
     }
 
+    private Sessions given(String... endpoints) {
+        return new Sessions(
+                new SessionConfig(List.of(endpoints), 99, 1, SECOND_NS, 2, false, new byte[0]),
+                new Links(),
+                new CorrelationIds(1),
+                new ClientView(),
+                new Leaders());
+    }
+
+    /** Nodes 1 and 2 hold group 1, nodes 2 and 3 group 2; the second of each leads. */
+    private void meetTwoGroups() {
+        members.putAll(Map.of(2, "node2:9000", 3, "node3:9000"));
+        for (int nodeId : members.keySet()) {
+            run(SECOND_NS / 10);
+            hear(nodeId, SessionStatus.OPEN);
+        }
+        sessions.onTable(new ShardTable(
+                1,
+                new short[] {1, 2},
+                new long[] {1, 1},
+                List.of(new ShardGroup(1, 2, List.of(1, 2)), new ShardGroup(2, 3, List.of(2, 3)))));
+        sessions.onLeaderWord(1, 2, 1);
+        sessions.onLeaderWord(2, 3, 1);
+    }
+
     /** A node gives a session, or tells of the members on the one that it gave. */
     private void hear(int nodeId, SessionStatus status) {
         hear(nodeId, status, status == SessionStatus.OPEN ? links.get(members.get(nodeId)) : -1);
@@ -107,6 +129,33 @@ class SessionsTest {
             sessions.onHeard(1, nowNs);
             sessions.doWork(nowNs);
         }
+    }
+
+    @Test
+    void readsOfAClientOfTheWholeClusterAreSpreadAsLeadersAre() {
+        sessions = given("node1:9000", "node2:9000");
+        meetTwoGroups();
+
+        assertThat(sessions.replica(1).nodeId()).isEqualTo(2);
+        assertThat(sessions.replica(2).nodeId()).isEqualTo(3);
+    }
+
+    @Test
+    void aClientOfOneNodeReadsThereWhatThatHolds() {
+        meetTwoGroups();
+
+        assertThat(sessions.replica(1).nodeId()).isEqualTo(1);
+        assertThat(sessions.replica(2).nodeId()).isEqualTo(3);
+    }
+
+    @Test
+    void aGroupWithoutALeaderIsReadAtAnotherOfItsReplicas() {
+        meetTwoGroups();
+
+        refusals.put("node3:9000", 1L);
+        sessions.doWork(nowNs);
+
+        assertThat(sessions.replica(2).nodeId()).isEqualTo(2);
     }
 
     @Test

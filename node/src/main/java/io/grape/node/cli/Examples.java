@@ -58,6 +58,7 @@ final class Examples {
             Map.entry("grape bench all", List.of("grape bench all --quick")),
             Map.entry("grape bench failover", List.of("grape bench failover --times 20")),
             Map.entry("grape bench growth", List.of("grape bench growth --points 60000 --searches 100")),
+            Map.entry("grape bench balance", List.of("grape bench balance --nodes 3")),
             Map.entry("grape bench groups", List.of("grape bench groups --groups 1,64")),
             Map.entry("grape bench longhaul", List.of("grape bench longhaul --minutes 10")),
             Map.entry("grape bench system", List.of("grape bench system --no-peers --quick")),

@@ -1,0 +1,168 @@
+package io.grape.benchmarks.balance;
+
+import io.grape.benchmarks.cluster.BenchCluster;
+import io.grape.benchmarks.cluster.BenchCluster.Wanted;
+import io.grape.benchmarks.cluster.Directories;
+import io.grape.benchmarks.cluster.OpenLoop;
+import io.grape.benchmarks.cluster.ProcStat;
+import io.grape.benchmarks.cluster.Scrape;
+import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.report.Report.Column;
+import io.grape.benchmarks.report.chart.Axis;
+import io.grape.benchmarks.report.chart.BarChart;
+import io.grape.benchmarks.report.chart.BarChart.Bar;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One client writes and searches at a fixed rate, and each node is asked what it did. That every node owns as many shards says nothing of who
+ * leads their groups, nor of whom a client chooses to ask. One thread.
+ */
+public final class BalanceBenchmark {
+    private static final int REPLICAS = 3;
+    private static final int DIMENSION = 100;
+    private static final int IDS = 20_000;
+    private static final int NEIGHBOURS = 10;
+    private static final int WRITES_PER_SECOND = 500;
+    private static final int SEARCHES_PER_SECOND = 100;
+
+    /** What {@link #counters} returns, a second. */
+    private static final List<String> FIGURES = List.of("requests/s", "journal KiB/s", "% of a core");
+
+    private static final int PROCESSOR = 2;
+
+    private final BenchCluster cluster;
+    private final GrapeClient client;
+    private final CollectionInfo points;
+    private final SplittableRandom random = new SplittableRandom(1);
+
+    private BalanceBenchmark(BenchCluster cluster, GrapeClient client) {
+        this.cluster = cluster;
+        this.client = client;
+        this.points = cluster.collection(client, "points", DIMENSION, Metric.EUCLIDEAN);
+        cluster.awaitWritable(client, points, IDS);
+    }
+
+    /**
+     * Runs it.
+     *
+     * @param directory for the nodes; what is made there is removed
+     * @param seconds   of each load, which runs once before it is counted
+     * @throws IOException if a process or a request fails
+     */
+    public static Report run(Path directory, int nodes, double seconds) throws IOException {
+        Wanted wanted =
+                new Wanted(nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_HEAP, "index:\n  enabled: false\n");
+        try (BenchCluster cluster = BenchCluster.start(directory, wanted);
+                GrapeClient client = cluster.connectBusy(BenchCluster.PATIENCE)) {
+            return new BalanceBenchmark(cluster, client)
+                    .measure(seconds)
+                    .facts(Machine.describe(directory))
+                    .fact("nodes", nodes + " processes, " + REPLICAS + " replicas, policy force, no graphs")
+                    .fact("points", IDS + " of " + DIMENSION + " components, each as likely to be written")
+                    .fact("each load", seconds + " s, open loop, one client")
+                    .fact("deviation", "of the node that is furthest from the mean; the bar is 10 %");
+        } finally {
+            Directories.remove(directory);
+        }
+    }
+
+    private Report measure(double seconds) throws IOException {
+        Map<String, OpenLoop> loads = new LinkedHashMap<>();
+        loads.put(WRITES_PER_SECOND + " writes/s", new OpenLoop(WRITES_PER_SECOND, _ -> write()));
+        loads.put(SEARCHES_PER_SECOND + " linearizable searches/s", searches(Consistency.LINEARIZABLE));
+        loads.put(SEARCHES_PER_SECOND + " local searches/s", searches(Consistency.LOCAL));
+        loads.values().forEach(load -> load.run(seconds));
+
+        List<String> nodes = cluster.processes().nodeIds().stream()
+                .map(node -> "node " + node)
+                .toList();
+        List<Column> columns = new ArrayList<>(List.of(Column.lower("deviation %", 1)));
+        nodes.forEach(node -> columns.add(new Column(node, 1)));
+        Report report = new Report("Load of each node", columns);
+        List<BarChart.Series> series = new ArrayList<>();
+        for (Map.Entry<String, OpenLoop> load : loads.entrySet()) {
+            double[][] rates = rates(load.getValue(), seconds);
+            for (int figure = 0; figure < rates.length; figure++) {
+                if (Arrays.stream(rates[figure]).anyMatch(rate -> rate >= 1)) {
+                    report.row(load.getKey() + ": " + FIGURES.get(figure), withDeviation(rates[figure]));
+                }
+            }
+            series.add(new BarChart.Series(
+                    load.getKey(),
+                    Arrays.stream(rates[PROCESSOR]).mapToObj(Bar::new).toList()));
+        }
+        report.chart(new BarChart("Processor time of each node", Axis.linear(FIGURES.get(PROCESSOR)), nodes, series));
+        return report;
+    }
+
+    /** Returns how far the furthest of some figures is from their mean, in percent of that, and then the figures. */
+    static double[] withDeviation(double... figures) {
+        DoubleSummaryStatistics all = Arrays.stream(figures).summaryStatistics();
+        double mean = all.getAverage();
+        double[] row = new double[1 + figures.length];
+        row[0] = 100 * Math.max(all.getMax() - mean, mean - all.getMin()) / mean;
+        System.arraycopy(figures, 0, row, 1, figures.length);
+        return row;
+    }
+
+    /** Returns each of the figures, for each node. */
+    private double[][] rates(OpenLoop load, double seconds) throws IOException {
+        List<double[]> before = counters();
+        OpenLoop.Outcome outcome = load.run(seconds);
+        List<double[]> after = counters();
+        if (outcome.failed() > 0) {
+            throw new IOException(outcome.failed() + " requests failed: " + outcome.failure());
+        }
+        double[][] rates = new double[FIGURES.size()][cluster.size()];
+        for (int figure = 0; figure < rates.length; figure++) {
+            for (int node = 0; node < cluster.size(); node++) {
+                rates[figure][node] = (after.get(node)[figure] - before.get(node)[figure]) / outcome.untilAnswered();
+            }
+        }
+        return rates;
+    }
+
+    private List<double[]> counters() throws IOException {
+        List<double[]> counters = new ArrayList<>();
+        for (int node : cluster.processes().nodeIds()) {
+            Scrape metrics = cluster.scrape(node);
+            counters.add(new double[] {
+                metrics.sum("grape_requests_total"),
+                metrics.sum("grape_journal_written_bytes_total") / 1024,
+                100 * ProcStat.of(cluster.processes().pid(node)).cpuSeconds()
+            });
+        }
+        return counters;
+    }
+
+    private CompletableFuture<?> write() {
+        return client.upsertAsync(points, new PointBatch(DIMENSION).add(random.nextInt(IDS), vector()));
+    }
+
+    private OpenLoop searches(Consistency consistency) {
+        return new OpenLoop(SEARCHES_PER_SECOND, _ -> client.searchAsync(points, vector(), NEIGHBOURS, consistency));
+    }
+
+    private float[] vector() {
+        float[] vector = new float[DIMENSION];
+        for (int i = 0; i < DIMENSION; i++) {
+            vector[i] = random.nextFloat();
+        }
+        return vector;
+    }
+}
