@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Metric;
@@ -52,8 +53,9 @@ public final class VectorsWarmup implements Runnable {
         }
     }
 
-    /** Lets searches do with a slower kernel that needs no warming, until {@link #warmUpKernels} has returned. */
+    /** Lets searches do with a slower kernel that needs no warming, until {@link #warmUpKernels} has returned. Does what cannot wait for {@link #run}. */
     public static void begin() {
+        IdMap.prepareProcess();
         Kernels.awaitWarmUp();
     }
 

@@ -7,6 +7,7 @@ import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
+import net.openhft.chronicle.core.shutdown.PriorityHook;
 import net.openhft.chronicle.hash.Data;
 import net.openhft.chronicle.map.ExternalMapQueryContext;
 import net.openhft.chronicle.map.MapAbsentEntry;
@@ -150,6 +151,14 @@ public final class IdMap implements AutoCloseable {
             bytes += 2 * entries * IdMapFile.ESTIMATED_BYTES_PER_ENTRY;
         }
         return bytes;
+    }
+
+    /**
+     * Lets the first map be opened also while the JVM shuts down. Chronicle would add its shutdown hook then, which is refused, and its classes
+     * would be of no use any more; this adds the hook without loading them. Any thread.
+     */
+    public static void prepareProcess() {
+        PriorityHook.add(0, () -> {});
     }
 
     /** Which file of the directory is in use: raised by each growth. */
