@@ -72,7 +72,9 @@ final class BareContender implements Contender {
     public static void main(String[] arguments) throws IOException {
         MemberPriority.raise();
         BareMember member = new BareMember(
-                Path.of(arguments[0]), Boolean.parseBoolean(arguments[1]), () -> System.out.println(LISTENING));
+                Path.of(arguments[0]),
+                Boolean.parseBoolean(arguments[1]) ? file -> file.force(false) : _ -> {},
+                () -> System.out.println(LISTENING));
         int port = Integer.parseInt(arguments[2]);
         int leaderPort = Integer.parseInt(arguments[3]);
         if (port == leaderPort) {

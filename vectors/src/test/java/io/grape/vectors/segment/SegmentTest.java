@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,20 @@ class SegmentTest {
             assertZerosEndAt(segment, 2 * HUGE);
             asked.removeLast().run();
             assertZerosEndAt(segment, 3 * HUGE);
+        }
+    }
+
+    @Test
+    void aTableAsksForSmallPagesWhereItIsToldOfAShortWrite() {
+        DiskBudget budget = new DiskBudget(Long.MAX_VALUE, _ -> Long.MAX_VALUE);
+        try (RowTable table = new RowTable(directory, LAYOUT, HUGE, budget, asked::add)) {
+            Segment segment = table.openSegment();
+            segment.memory().asSlice(HUGE).fill((byte) 1);
+            for (int row = 0; segment.vectorOffset(row) < HUGE; row++) {
+                table.writeAhead(1, new UnsafeBuffer(new byte[STRIDE]), 0);
+                table.openSegment().rowsRelease(row + 1);
+            }
+            assertZerosEndAt(segment, HUGE + Segment.SMALL_PAGE_BYTES);
         }
     }
 

@@ -19,20 +19,27 @@ public final class BareMember {
     private static final int BATCH_BYTES = 1 << 19;
 
     private final Path path;
-    private final boolean forces;
+    private final Force force;
     private final Runnable onListening;
     private final ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES);
     private final ByteBuffer word = ByteBuffer.allocateDirect(Long.BYTES);
     private long position;
 
+    /** What makes a batch durable. */
+    @FunctionalInterface
+    public interface Force {
+        /** Returns when what was written is as safe as the policy asks. */
+        void of(FileChannel file) throws IOException;
+    }
+
     /**
      * @param path        of its file, which must not exist
-     * @param forces      whether a batch is forced before it is acknowledged
+     * @param force       of each batch, before it is acknowledged
      * @param onListening told when it can be connected to
      */
-    public BareMember(Path path, boolean forces, Runnable onListening) {
+    public BareMember(Path path, Force force, Runnable onListening) {
         this.path = path;
-        this.forces = forces;
+        this.force = force;
         this.onListening = onListening;
     }
 
@@ -106,8 +113,6 @@ public final class BareMember {
         while (batch.hasRemaining()) {
             position += file.write(batch, position % FILE_BYTES);
         }
-        if (forces) {
-            file.force(false);
-        }
+        force.of(file);
     }
 }

@@ -3,6 +3,7 @@ package io.grape.benchmarks.replication.bare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.transport.FreePorts;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
@@ -11,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -25,9 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BareLogTest {
     private static final int ENTRY_BYTES = 40;
+    private static final int SENT_BYTES = 200 * ENTRY_BYTES;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Semaphore listening = new Semaphore(0);
+
+    /** What the file of each member held at its last force. */
+    private final Map<String, ByteBuffer> forced = new ConcurrentHashMap<>();
 
     @TempDir
     private Path directory;
@@ -39,7 +46,7 @@ class BareLogTest {
     }
 
     @Test
-    void anEntryIsInTheFilesOfTheLeaderAndOfOneFollowerWhenItIsAcknowledged() throws Exception {
+    void anEntryWasForcedByTheLeaderAndByOneFollowerWhenItIsAcknowledged() throws Exception {
         List<Integer> ports = FreePorts.find(3);
         Future<?> leader = threads.submit(() -> {
             member("leader").lead(ports.get(0), ports.get(1), ports.get(2));
@@ -50,7 +57,7 @@ class BareLogTest {
             return null;
         });
         listening.acquire(2);
-        byte[] sent = new byte[200 * ENTRY_BYTES];
+        byte[] sent = new byte[SENT_BYTES];
         new Random(1).nextBytes(sent);
         // The other follower never answers.
         try (ServerSocketChannel _ = ServerSocketChannel.open().bind(Wire.at(ports.get(1)));
@@ -60,9 +67,7 @@ class BareLogTest {
                 assertThat(read(client.socket().getInputStream(), Long.BYTES).getLong())
                         .isEqualTo(end);
                 for (String name : List.of("follower", "leader")) {
-                    try (InputStream file = Files.newInputStream(directory.resolve(name))) {
-                        assertThat(read(file, end)).isEqualTo(ByteBuffer.wrap(sent, 0, end));
-                    }
+                    assertThat(forced.get(name).slice(0, end)).isEqualTo(ByteBuffer.wrap(sent, 0, end));
                 }
             }
         }
@@ -90,10 +95,16 @@ class BareLogTest {
     }
 
     private BareMember member(String name) {
-        return new BareMember(directory.resolve(name), false, listening::release);
+        Path path = directory.resolve(name);
+        BareMember.Force noted = _ -> {
+            try (InputStream file = Files.newInputStream(path)) {
+                forced.put(name, read(file, SENT_BYTES));
+            }
+        };
+        return new BareMember(path, noted, listening::release);
     }
 
-    private static ByteBuffer read(InputStream in, int bytes) throws Exception {
+    private static ByteBuffer read(InputStream in, int bytes) throws IOException {
         return ByteBuffer.wrap(in.readNBytes(bytes));
     }
 }
