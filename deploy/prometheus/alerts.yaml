@@ -63,6 +63,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of limits.node-budget-mib"
           advice: "Before it is full, writes are refused with MEMORY_LIMIT: delete points, add nodes, or raise the budget."
+      - alert: GrapeDiskNearFull
+        expr: grape_disk_free_bytes < 2e9
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "the disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
+          advice: "Before it is full, points are refused with STORAGE_FULL: make room, drop a collection, or add nodes."
       - alert: GrapeCheckpointsFail
         expr: increase(grape_checkpoints_failed_total[30m]) > 0
         labels: { severity: warning }

@@ -198,7 +198,7 @@ final class Assembly {
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
         run(
-                NodeThreads.withCompilerShare(upkeep.agent(), threads::get),
+                NodeThreads.watching(upkeep.agent(), instruments.budget().disk(), threads::get),
                 NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
         run(force, waiting.force());
         run(GroupParts.applySide(parts, table, clock), waiting.apply());
@@ -406,6 +406,7 @@ final class Assembly {
         AgentRunner runner = new AgentRunner(idle, fatal, null, agent);
         AgentRunner.startOnThread(runner, work -> {
             Thread thread = NodeThreads.thread(config, agent, work, idle);
+            thread.setUncaughtExceptionHandler((_, thrown) -> fatal.stop(thrown));
             threads.put(agent.roleName(), thread);
             return thread;
         });

@@ -117,6 +117,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                     "cannot make " + directory + ": " + ex,
                     ex);
         }
+        nodeBudget.disk().look();
         VectorsWarmup.begin();
         builder.hold();
     }
@@ -212,7 +213,10 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
             Path path = home.resolve(Integer.toString(collectionId));
             VectorShape shape = new VectorShape(dimension, Shapes.metric(metric));
             return keepLinked(VectorCollection.open(
-                    PointStoreConfig.of(path, shape, budgetBytes).helpedBy(pages), index.forDimension(dimension)));
+                    PointStoreConfig.of(path, shape, budgetBytes)
+                            .on(nodeBudget.disk())
+                            .helpedBy(pages),
+                    index.forDimension(dimension)));
         };
     }
 
@@ -242,7 +246,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
                 sizes.extentBytes(),
                 budgetBytes,
                 usual.initialIdEntries(),
-                usual.diskSpace(),
+                nodeBudget.disk(),
                 pages);
         if (!recovered && !running) {
             background.execute(CollectionStores::giveWay);

@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.ErrorHandler;
@@ -19,11 +20,13 @@ final class FatalHandler implements ErrorHandler {
 
     private final AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
     private final CountDownLatch stopped;
+    private final NoRoom noRoom;
 
     /**
      * @param stopped released when the node must stop
      */
-    FatalHandler(CountDownLatch stopped) {
+    FatalHandler(CountDownLatch stopped, NoRoom noRoom) {
+        this.noRoom = noRoom;
         this.stopped = stopped;
     }
 
@@ -37,6 +40,9 @@ final class FatalHandler implements ErrorHandler {
     Throwable stop(Throwable thrown) {
         Throwable cause = thrown.getCause();
         Throwable failure = thrown instanceof AgentTerminationException && cause != null ? cause : thrown;
+        if (noRoom.explains(failure)) {
+            failure = noRoom.fault(ErrorCode.STORAGE_FULL, failure);
+        }
         if (first.compareAndSet(null, failure)) {
             String code = failure instanceof GrapeException known ? known.code().name() : "INTERNAL";
             LOG.error("node stops code={} text={}", code, failure.getMessage(), failure);

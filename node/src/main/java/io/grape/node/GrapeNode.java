@@ -27,13 +27,16 @@ public final class GrapeNode implements AutoCloseable {
     private final NodeConfig config;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final FatalHandler fatal = new FatalHandler(stopped);
+    private final NoRoom noRoom;
+    private final FatalHandler fatal;
     private final AtomicBoolean closed = new AtomicBoolean();
     private @Nullable Assembly assembly;
     private @Nullable Instruments instruments;
 
     private GrapeNode(NodeConfig config) {
         this.config = config;
+        this.noRoom = new NoRoom(config.dataDirectory());
+        this.fatal = new FatalHandler(stopped, noRoom);
     }
 
     /**
@@ -71,6 +74,9 @@ public final class GrapeNode implements AutoCloseable {
         } catch (RuntimeException | Error ex) {
             // An error too: a process that embeds the node without the flags that it needs goes on without it.
             node.closeQuietly(ex);
+            if (node.noRoom.explains(ex)) {
+                throw node.noRoom.fault(ErrorCode.DISK_SPACE, ex);
+            }
             throw ex;
         }
         LOG.info(

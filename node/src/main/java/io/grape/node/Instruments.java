@@ -25,6 +25,7 @@ import io.grape.node.metrics.ShardView;
 import io.grape.node.metrics.StoreMetrics;
 import io.grape.node.security.KeyAuthenticator;
 import io.grape.node.session.SessionRegistry;
+import io.grape.node.state.DiskRoom;
 import io.grape.node.state.NodeBudget;
 import io.grape.raft.journal.ForceAgent;
 import io.grape.raft.journal.Journal;
@@ -71,7 +72,11 @@ final class Instruments implements AutoCloseable {
     Instruments(NodeConfig config, FatalHandler fatal, String version) {
         nodeId = config.nodeId();
         health = new NodeHealth(fatal::failure);
-        budget = new NodeBudget(config.limits().nodeBudgetBytes());
+        DiskRoom disk = new DiskRoom(
+                config.dataDirectory().toFile()::getUsableSpace,
+                (long) config.journal().minFreeMib() << 20,
+                System::nanoTime);
+        budget = new NodeBudget(config.limits().nodeBudgetBytes(), disk);
         syncPolicy = config.syncPolicy().configName();
         new NodeMetrics(config.nodeId(), version, health::isReady).register(registrar);
         requests.register(registrar);

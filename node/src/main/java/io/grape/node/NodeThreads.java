@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.AeronSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.query.QueryAgent;
+import io.grape.node.state.DiskRoom;
 import io.grape.node.upkeep.ThreadTimes;
 import io.grape.raft.journal.ForceAgent;
 import io.grape.raft.pipeline.GroupTable;
@@ -104,9 +105,9 @@ final class NodeThreads {
         LOG.debug("threads={} of the JVM have the priority of those that clients wait for", changed);
     }
 
-    /** Returns an agent that also sees to it that the second compiler is not kept from the cores. */
-    static Agent withCompilerShare(Agent agent, Function<String, @Nullable Thread> threads) {
-        return together(agent.roleName(), List.of(agent, new CompilerShare(threads)));
+    /** Returns an agent that also looks at the disk, and sees to it that the second compiler is not kept from the cores. */
+    static Agent watching(Agent agent, DiskRoom disk, Function<String, @Nullable Thread> threads) {
+        return together(agent.roleName(), List.of(agent, disk, new CompilerShare(threads)));
     }
 
     /** Tells when the pipeline has nothing to do but to say, once a heartbeat, that the node lives. */

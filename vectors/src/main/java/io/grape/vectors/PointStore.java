@@ -257,13 +257,13 @@ public final class PointStore implements AutoCloseable {
     public boolean admits(long points, long payloadBytes) {
         StoreGraph linked = graph;
         long graphBytes = linked == null ? 0 : linked.graph().newFileBytes(rows.rowCount() + points);
-        return budget.fits(rows.newFileBytes(points, payloadBytes) + graphBytes + ids.newFileBytes(live + points));
+        return budget.fits(newFileBytes(points, payloadBytes) + graphBytes);
     }
 
-    /** Bytes of the files that so many more points would need, beyond those that there are. Any thread. */
+    /** Bytes of the new files that so many more points cannot do without: a graph may wait. Any thread. */
     @HotPath
     public long newFileBytes(long points, long payloadBytes) {
-        return rows.newFileBytes(points, payloadBytes);
+        return rows.newFileBytes(points, payloadBytes) + ids.newFileBytes(live + points);
     }
 
     /** Bytes of all files, id map included. Any thread. */

@@ -96,6 +96,12 @@ public record PointStoreConfig(
                 directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, other);
     }
 
+    /** The same, with another that tells of the room on the disk. */
+    public PointStoreConfig on(DiskSpace other) {
+        return new PointStoreConfig(
+                directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, other, helper);
+    }
+
     RowTable newRows(DiskBudget budget) {
         return new RowTable(directory, layout(), payloadExtentBytes, budget, helper);
     }

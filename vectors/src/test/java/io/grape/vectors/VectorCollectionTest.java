@@ -16,6 +16,7 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.DiskSpace;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -166,6 +167,29 @@ class VectorCollectionTest {
             assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
             assertThat(collection.admits(100, 0)).isTrue();
             fill(collection, 60, 160);
+        }
+    }
+
+    @Test
+    void aGraphLeavesTheLastOfTheDiskToPoints() {
+        DiskSpace nearlyFull = new DiskSpace() {
+            @Override
+            public long usableBytes(Path any) {
+                return keptBytes();
+            }
+
+            @Override
+            public long keptBytes() {
+                return 1 << 28;
+            }
+        };
+        try (VectorCollection collection = VectorCollection.open(
+                config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 28).on(nearlyFull),
+                new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
+            fill(collection, 0, 60);
+
+            assertThat(collection.buildWork(10)).isZero();
+            assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
         }
     }
 

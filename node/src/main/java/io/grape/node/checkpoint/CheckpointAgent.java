@@ -1,6 +1,7 @@
 package io.grape.node.checkpoint;
 
 import com.lmax.disruptor.Sequence;
+import io.grape.node.state.Catalog;
 import io.grape.node.state.NoStore;
 import io.grape.node.state.StateMachine;
 import io.grape.raft.journal.GroupLog;
@@ -72,8 +73,13 @@ final class CheckpointAgent implements Agent {
         takeArrived();
         // What throws half way through an entry leaves a state of no index.
         applying = true;
+        Catalog before = state.machine().catalog();
         int work = apply();
         applying = false;
+        if (state.machine().catalog().size() < before.size()) {
+            // Whoever drops a collection may need its room, and its files go with a checkpoint.
+            checkpointer.request();
+        }
         return work + renewals.doWork(renewed) + captureIfDue();
     }
 

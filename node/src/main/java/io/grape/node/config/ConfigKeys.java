@@ -133,7 +133,7 @@ public final class ConfigKeys {
                     "journal",
                     "min-free-mib",
                     MIB,
-                    "What the journal leaves free on its disk",
+                    "What journal, points and graphs leave free on their disk",
                     config -> config.journal().minFreeMib()),
             new ConfigKey(
                     "checkpoint",

@@ -4,7 +4,7 @@ package io.grape.node.config;
  * Sizes of the journal.
  *
  * @param segmentMib   MiB of one segment file; each is written full of zeros before it is used
- * @param minFreeMib   MiB of the disk that the journal leaves free
+ * @param minFreeMib   MiB of the disk that the journal leaves free, and so do points and graphs
  * @param checkpoint   when the state is saved, so that the journal may forget
  */
 public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {

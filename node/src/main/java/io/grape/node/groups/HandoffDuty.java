@@ -404,7 +404,7 @@ public final class HandoffDuty implements InboundDuty {
         if (!again) {
             LOG.warn(
                     "shard={} stays with group={}: the stores of group={} have no room for it; raise limits.budget-mib"
-                            + " or delete points",
+                            + ", make room on the disk or delete points",
                     entry.shard(),
                     entry.migration().source(),
                     entry.migration().destination());
@@ -421,7 +421,7 @@ public final class HandoffDuty implements InboundDuty {
         long bytes = destination.commands().arrivingBytes();
         for (Collection collection : destination.catalog().all()) {
             long points = last + StagedShards.mostPoints(bytes, collection.dimension());
-            if (points > 0 && !collection.store().admits(points, bytes)) {
+            if (points > 0 && collection.store().admission(points, bytes) != ErrorCode.OK) {
                 return false;
             }
         }

@@ -50,12 +50,12 @@ final class WriteCheck {
      * is in the log must be applied, so a refusal has to come before.
      */
     @HotPath
-    private boolean fits(Collection collection, int count, long arrivingBytes) {
+    private ErrorCode checkRoom(Collection collection, int count, long arrivingBytes) {
         long coming = maxInFlightBytes + arrivingBytes;
         long leastPointBytes =
                 UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) collection.dimension() * Float.BYTES;
         long points = count + coming / leastPointBytes;
-        return collection.store().admits(points, upsert.payloadsLength() + coming);
+        return collection.store().admission(points, upsert.payloadsLength() + coming);
     }
 
     /** Checks an {@code Upsert}. */
@@ -79,10 +79,10 @@ final class WriteCheck {
         if (!upsert.isConsistent() || upsert.fields().sequence() < 1) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
-        if (!fits(collection, count, state.commands().arrivingBytes())) {
-            return ErrorCode.MEMORY_LIMIT;
+        ErrorCode code = checkRoom(collection, count, state.commands().arrivingBytes());
+        if (code == ErrorCode.OK) {
+            code = checkPoints(message, collection, count);
         }
-        ErrorCode code = checkPoints(message, collection, count);
         if (code == ErrorCode.OK && upsert.fields().tableEpoch() != BY_THE_LOG) {
             code = checkOwner(state.commands(), count);
         }

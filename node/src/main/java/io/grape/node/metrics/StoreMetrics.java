@@ -33,6 +33,10 @@ public final class StoreMetrics {
                 "grape_store_budget_bytes",
                 "Most bytes that all stores of the node may take: limits.node-budget-mib.",
                 budget::limitBytes);
+        registrar.level(
+                "grape_disk_free_bytes",
+                "Free bytes of the data directory's volume; points are refused before it comes to journal.min-free-mib.",
+                budget.disk()::freeBytes);
         sum(
                 registrar,
                 "grape_index_tail_points",

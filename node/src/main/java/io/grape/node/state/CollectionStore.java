@@ -1,6 +1,7 @@
 package io.grape.node.state;
 
 import io.grape.codecs.HotPath;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.RowLists;
 import org.agrona.DirectBuffer;
 
@@ -44,9 +45,9 @@ public interface CollectionStore extends AutoCloseable {
     @HotPath
     boolean delete(long idMost, long idLeast, long version);
 
-    /** Returns whether so many more points with so many bytes of payload in all would find room. */
+    /** Returns OK if so many more points with so many bytes of payload in all would find room; else MEMORY_LIMIT or STORAGE_FULL. */
     @HotPath
-    boolean admits(long points, long payloadBytes);
+    ErrorCode admission(long points, long payloadBytes);
 
     /**
      * Returns whether so many points should wait until what arrived is searched fast again. One thread, and only of points that are

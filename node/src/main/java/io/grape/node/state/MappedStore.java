@@ -1,6 +1,7 @@
 package io.grape.node.state;
 
 import io.grape.codecs.HotPath;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointScanner;
 import io.grape.vectors.PointStore;
@@ -135,8 +136,10 @@ public final class MappedStore implements CollectionStore {
 
     @Override
     @HotPath
-    public boolean admits(long points, long payloadBytes) {
-        return store.admits(points, payloadBytes) && budget.fits(store.newFileBytes(points, payloadBytes));
+    public ErrorCode admission(long points, long payloadBytes) {
+        return store.admits(points, payloadBytes)
+                ? budget.admission(store.newFileBytes(points, payloadBytes))
+                : ErrorCode.MEMORY_LIMIT;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.grape.node.state;
 
 import io.grape.codecs.HotPath;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import org.agrona.DirectBuffer;
 
@@ -41,8 +42,8 @@ public final class NoStore implements CollectionStore {
     }
 
     @Override
-    public boolean admits(long points, long payloadBytes) {
-        return false;
+    public ErrorCode admission(long points, long payloadBytes) {
+        return ErrorCode.MEMORY_LIMIT;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.grape.node.state;
 
 import io.grape.codecs.HotPath;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.PointStore;
 import java.util.Arrays;
 
@@ -12,19 +13,35 @@ import java.util.Arrays;
  */
 public final class NodeBudget {
     private final long limitBytes;
+    private final DiskRoom disk;
     private volatile PointStore[] stores = {};
 
     /**
      * @param limitBytes most bytes of files of vectors, payloads and id maps
+     * @param disk       that they lie on
      */
-    public NodeBudget(long limitBytes) {
+    public NodeBudget(long limitBytes, DiskRoom disk) {
         this.limitBytes = limitBytes;
+        this.disk = disk;
     }
 
-    /** Returns whether so many bytes more stay within the budget. */
+    /** On a disk that is not watched. */
+    public NodeBudget(long limitBytes) {
+        this(limitBytes, DiskRoom.unlimited());
+    }
+
+    /** Returns OK if so many bytes more fit; MEMORY_LIMIT if the budget does not have them, STORAGE_FULL if the disk does not. */
     @HotPath
-    public boolean fits(long bytes) {
-        return usedBytes() <= limitBytes - bytes;
+    public ErrorCode admission(long bytes) {
+        if (usedBytes() > limitBytes - bytes) {
+            return ErrorCode.MEMORY_LIMIT;
+        }
+        return disk.fits(bytes) ? ErrorCode.OK : ErrorCode.STORAGE_FULL;
+    }
+
+    /** Returns the disk. */
+    public DiskRoom disk() {
+        return disk;
     }
 
     /** Returns the bytes that the stores take now. */

@@ -1,5 +1,6 @@
 package io.grape.node.state;
 
+import io.grape.codecs.sbe.ErrorCode;
 import org.agrona.DirectBuffer;
 
 /** A store without points that, unlike that of group 0, takes deletes. */
@@ -23,8 +24,8 @@ public class NoPoints implements CollectionStore {
     }
 
     @Override
-    public boolean admits(long points, long payloadBytes) {
-        return true;
+    public ErrorCode admission(long points, long payloadBytes) {
+        return ErrorCode.OK;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.grape.simulation.node;
 
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.state.CollectionStore;
 import io.grape.node.state.StoreReader;
@@ -124,8 +125,8 @@ final class MemoryStore implements CollectionStore {
     }
 
     @Override
-    public boolean admits(long newPoints, long payloadBytes) {
-        return true;
+    public ErrorCode admission(long newPoints, long payloadBytes) {
+        return ErrorCode.OK;
     }
 
     @Override

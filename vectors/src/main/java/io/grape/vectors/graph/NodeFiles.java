@@ -251,7 +251,7 @@ final class NodeFiles implements AutoCloseable {
     private void createFile() {
         Path path = path(files.length);
         long bytes = layout.fileBytes();
-        budget.reserve(path, bytes);
+        budget.reserveSpare(path, bytes);
         try {
             Files.deleteIfExists(path);
             MappedFile file = MappedFile.create(path, bytes);

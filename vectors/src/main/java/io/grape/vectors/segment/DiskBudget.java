@@ -40,6 +40,12 @@ public final class DiskBudget {
         }
     }
 
+    /** As {@link #reserve}, for a file that the store can do without: it leaves {@link DiskSpace#keptBytes} free. */
+    public void reserveSpare(Path file, long bytes) {
+        requireSpace(file, bytes + space.keptBytes());
+        reserve(file, bytes);
+    }
+
     private void requireWithinLimit(Path file, long bytes, long used) {
         if (used + bytes > limitBytes) {
             throw new VectorsException(

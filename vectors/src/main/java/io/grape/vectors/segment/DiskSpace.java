@@ -8,4 +8,9 @@ import java.nio.file.Path;
 public interface DiskSpace {
     /** Bytes that this process may still write beside {@code directory}. */
     long usableBytes(Path directory) throws IOException;
+
+    /** Bytes that files which a store can do without leave free, for those that it cannot. */
+    default long keptBytes() {
+        return 0;
+    }
 }

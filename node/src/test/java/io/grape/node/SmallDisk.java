@@ -1,0 +1,51 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Assumptions;
+
+/** A file system in memory that can really be full. Without the right to mount one, the test is skipped. */
+record SmallDisk(Path root) implements AutoCloseable {
+    static SmallDisk mount(Path directory, int mib) {
+        Assumptions.assumeTrue(
+                run("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "grape-test", directory.toString()),
+                "this user may not mount a file system");
+        return new SmallDisk(directory);
+    }
+
+    Path data() {
+        return root.resolve("data");
+    }
+
+    void fill() {
+        try (OutputStream out = Files.newOutputStream(root.resolve("filler"))) {
+            byte[] page = new byte[4096];
+            while (true) {
+                out.write(page);
+            }
+        } catch (IOException ex) {
+            assertThat(ex).hasMessageContaining("No space left");
+        }
+    }
+
+    void makeRoom() throws IOException {
+        Files.delete(root.resolve("filler"));
+    }
+
+    @Override
+    public void close() {
+        assertThat(run("umount", "--lazy", root.toString())).isTrue();
+    }
+
+    private static boolean run(String... command) {
+        try {
+            return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
+        } catch (IOException ex) {
+            return false;
+        }
+    }
+}
