@@ -12,7 +12,7 @@ import java.util.List;
  * @param operations that clients took down, and of these answered
  * @param answered   operations that were answered
  * @param ledger     points written once and acknowledged, each read back from each replica
- * @param verdict    of the checker of histories
+ * @param remarks    on disks, nodes and histories, a line each
  * @param violations what must not be; empty if all held
  */
 public record ChaosResult(
@@ -22,11 +22,12 @@ public record ChaosResult(
         int operations,
         long answered,
         int ledger,
-        String verdict,
+        List<String> remarks,
         List<String> violations) {
     /** Copies the lists. */
     public ChaosResult {
         did = List.copyOf(did);
+        remarks = List.copyOf(remarks);
         violations = List.copyOf(violations);
     }
 
@@ -36,7 +37,7 @@ public record ChaosResult(
         out.println("  " + operations + " operations on contended points, " + answered + " of all were answered");
         out.println("  " + ledger + " points written once and acknowledged"
                 + (violations.isEmpty() ? ", read back from every replica" : ""));
-        out.println("  history: " + verdict.lines().findFirst().orElse(""));
+        remarks.forEach(remark -> out.println("  " + remark));
         violations.forEach(violation -> out.println("  VIOLATION " + violation));
         out.println(
                 violations.isEmpty()

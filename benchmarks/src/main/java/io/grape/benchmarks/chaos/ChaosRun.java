@@ -2,12 +2,14 @@ package io.grape.benchmarks.chaos;
 
 import io.grape.benchmarks.chaos.nodes.BrokenBuild;
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.benchmarks.chaos.nodes.Disks;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.demo.ClusterWatch;
 import io.grape.node.groups.OwnedShards;
@@ -17,6 +19,7 @@ import io.grape.simulation.linearizability.history.History.Positions;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run: starts the nodes, hurts them on schedule while clients work, heals them, and judges. One thread. */
@@ -37,10 +41,20 @@ public final class ChaosRun {
     private static final String COLLECTION = "chaos";
     private static final Duration FORMING = Duration.ofMinutes(5);
     private static final Duration HEALING = Duration.ofMinutes(5);
+    private static final Duration ATTEMPT = Duration.ofSeconds(15);
     private static final int CLIENTS = 4;
     private static final int OPERATIONS_PER_SECOND = 60;
     private static final int READ_BACK = 256;
     private static final Duration WRITES_AGAIN = Duration.ofSeconds(20);
+
+    /** As shipped, no node would take a checkpoint, send a snapshot or use a segment again in the minutes of a run. */
+    private static final String SHORT_LOGS = """
+            journal:
+              segment-mib: 4
+            checkpoint:
+              entries: 150
+              trailing-entries: 100
+            """;
 
     private final Settings settings;
     private final RandomGenerator random;
@@ -65,6 +79,7 @@ public final class ChaosRun {
      * @param nodes     processes
      * @param duration  of the schedule
      * @param directory for data and logs; what is made there is removed unless something was violated
+     * @param disks     of the nodes
      * @param defect    a {@link BrokenBuild}, or null for the real one
      * @param faults    only these kinds, by name; empty for all
      */
@@ -73,6 +88,7 @@ public final class ChaosRun {
             int nodes,
             Duration duration,
             Path directory,
+            Disks disks,
             @Nullable String defect,
             List<String> faults) {
         /** Copies the list. */
@@ -110,8 +126,10 @@ public final class ChaosRun {
         Path directory = settings.directory().toAbsolutePath().resolve("chaos-" + settings.seed());
         Directories.remove(directory);
         BrokenBuild defect = settings.defect() == null ? null : BrokenBuild.of(settings.defect());
+        ChaosCluster.Build build =
+                new ChaosCluster.Build(ChaosCluster.SHORT_LIVED, SHORT_LOGS, settings.disks(), defect);
         ChaosResult result;
-        try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), ChaosCluster.SHORT_LIVED, defect)) {
+        try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), build)) {
             ChaosRun run = new ChaosRun(settings, progress, cluster);
             try {
                 result = run.run();
@@ -131,13 +149,14 @@ public final class ChaosRun {
         while (System.nanoTime() < endNs) {
             play(schedule.next());
         }
-        cluster.heal();
         boolean isHealed = awaitHealed();
         violations.addAll(stopClients());
         if (isHealed) {
             readBack();
         }
         CheckReport report = check();
+        NodeLogs logs = readLogs();
+        violations.addAll(logs.violations());
         return new ChaosResult(
                 settings.seed(),
                 settings.nodes(),
@@ -145,8 +164,24 @@ public final class ChaosRun {
                 clients.stream().mapToInt(client -> client.history().size()).sum(),
                 shared.answered(),
                 clients.stream().mapToInt(client -> client.ledger().size()).sum(),
-                report.toString(),
+                List.of(
+                        "disks: " + settings.disks().meaning(),
+                        "nodes: " + logs.summary(),
+                        "history: " + report.toString().lines().findFirst().orElse("")),
                 violations);
+    }
+
+    private NodeLogs readLogs() throws IOException {
+        NodeLogs logs = new NodeLogs();
+        for (int node = 1; node <= cluster.processes().size(); node++) {
+            Path log = cluster.processes().log(node);
+            if (Files.exists(log)) {
+                try (Stream<String> lines = Files.lines(log)) {
+                    logs.read(node, lines);
+                }
+            }
+        }
+        return logs;
     }
 
     /** All groups must have a leader for it, which may take longer than one request on a busy machine. */
@@ -204,25 +239,33 @@ public final class ChaosRun {
     }
 
     /** Most faults begin only when clients write again, so that it meets a cluster at work. */
-    private void awaitWrite(long healedNs) {
+    private void awaitWrite(long healedNs) throws IOException {
         boolean waits = random.nextInt(4) > 0;
         while (waits && shared.lastWriteNs() < healedNs && System.nanoTime() - healedNs < WRITES_AGAIN.toNanos()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            cluster.processes().startAll();
         }
     }
 
-    private boolean awaitHealed() {
-        try {
-            watch.awaitLeader(HEALING);
-            conductor.end(HEALING);
-            // Clients go on for a moment, so that what is read below was also written after the last fault.
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            stopClients();
-            watch.awaitSameState(HEALING);
-            return true;
-        } catch (GrapeException never) {
-            violations.add("the nodes do not come to one state: " + never.getMessage());
-            return false;
+    /** A node that met a full disk may end some time after there was room again, so nodes are started between the attempts. */
+    private boolean awaitHealed() throws IOException {
+        long deadlineNs = System.nanoTime() + HEALING.toNanos();
+        while (true) {
+            cluster.heal();
+            try {
+                watch.awaitLeader(ATTEMPT);
+                conductor.end(ATTEMPT);
+                // Clients go on for a moment, so that what is read below was also written after the last fault.
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+                stopClients();
+                watch.awaitSameState(ATTEMPT);
+                return true;
+            } catch (GrapeException notYet) {
+                if (notYet.code() != ErrorCode.TIMED_OUT || System.nanoTime() - deadlineNs > 0) {
+                    violations.add("the nodes do not come to one state: " + notYet.getMessage());
+                    return false;
+                }
+            }
         }
     }
 

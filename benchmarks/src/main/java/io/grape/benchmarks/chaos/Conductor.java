@@ -22,6 +22,7 @@ final class Conductor {
     private static final int STUCK_FORCE_US = 400_000;
 
     private static final int SLOW_CLOCK_PER_MILLE = 100;
+    private static final int LARGE_POINTS = 64;
     private static final int CLOCK_JUMP_MS = 20_000;
     private static final Duration UNFORCED = Duration.ofMillis(500);
     private static final long ACKNOWLEDGED_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -31,6 +32,7 @@ final class Conductor {
     private final ChaosClient.Shared shared;
     private final RandomGenerator random;
     private final Guest guest;
+    private final LargePoints large;
     private final FigureEight figureEight;
 
     Conductor(
@@ -44,12 +46,13 @@ final class Conductor {
         this.shared = shared;
         this.random = random;
         this.guest = new Guest(cluster, client);
-        this.figureEight = new FigureEight(cluster, client, collection, shared);
+        this.large = new LargePoints(collection);
+        this.figureEight = new FigureEight(cluster, client, large, shared);
     }
 
     /** Returns the points that were written on the way and acknowledged; each has a payload. */
     Map<Long, ChaosClient.Kept> ledger() {
-        return figureEight.ledger();
+        return large.ledger();
     }
 
     /** Sees a node off that joined on the way, so that the cluster is again what it was. */
@@ -93,10 +96,7 @@ final class Conductor {
                 noise();
                 yield "links lose, double and hold back";
             }
-            case DISK_FULL -> {
-                cluster.faults(victim).diskFull(true);
-                yield "disk of node " + victim + " full";
-            }
+            case DISK_FULL -> fillDisk(victim, episode);
             case SLOW_DISK -> {
                 cluster.faults(victim).forceDelayUs(SLOW_FORCE_US);
                 yield "disk of node " + victim + " slow";
@@ -117,7 +117,7 @@ final class Conductor {
             }
             case HAND_OFF -> handOff(episode);
             case FIGURE_8 -> figureEight.play(random);
-            case MEMBERSHIP -> guest.next((episode.draw() & 2) == 0);
+            case MEMBERSHIP -> guest.next(episode.dies());
         };
     }
 
@@ -154,6 +154,21 @@ final class Conductor {
             lost += cluster.cutPower(node, episode.keepsSome(), random);
         }
         return lost + " sectors lost" + (episode.keepsSome() ? ", some kept" : "");
+    }
+
+    /** Files take their blocks ahead of need, and the small points of the clients might never ask for another. */
+    private String fillDisk(int victim, Episode episode) throws IOException {
+        cluster.fillDisk(victim);
+        List<Integer> shards = List.copyOf(shared.keptShards());
+        for (int i = 0; i < LARGE_POINTS; i++) {
+            var _ = large.write(client, shared.newPoint(shards.get(i % shards.size())));
+        }
+        if (!episode.dies()) {
+            return "disk of node " + victim + " full";
+        }
+        cluster.processes().kill(victim);
+        cluster.start(victim);
+        return "disk of node " + victim + " full, and the node started again on it";
     }
 
     private void noise() {

@@ -24,7 +24,7 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
         ISOLATE(1, 0),
         ONE_LINK_ONE_WAY(1, 0),
         NOISE(1, 0),
-        DISK_FULL(1, 0),
+        DISK_FULL(2, 2_000),
         SLOW_DISK(1, 0),
         SWAPPED_DISK(1, 0),
         /** A leader is cut off, and its own clock does not tell it that time passes: only asking the others can. */
@@ -60,6 +60,11 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
         int lastsMs = Math.max(kind.leastMs, random.nextInt(SHORTEST_MS, LONGEST_MS));
         int quietMs = random.nextInt(QUIET_MS / 3, QUIET_MS);
         return new Episode(kind, onLeader, draw, lastsMs, quietMs, random.nextInt(3) == 0);
+    }
+
+    /** Returns whether a process is killed besides, where the fault leaves that open. */
+    boolean dies() {
+        return (draw & 2) == 0;
     }
 
     /** Returns whether what was written and not forced is partly kept when the power is cut. */

@@ -4,12 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
 import io.grape.node.demo.ClusterWatch;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -41,7 +38,6 @@ import java.util.random.RandomGenerator;
  */
 final class FigureEight {
     private static final int POINTS = 250;
-    private static final int PAYLOAD = 60_000;
     private static final int SEEN = 10;
     private static final int SLOW_FORCE_US = 300_000;
     private static final Duration ELECTED = Duration.ofSeconds(8);
@@ -52,21 +48,17 @@ final class FigureEight {
     private final ChaosCluster cluster;
     private final ClusterWatch watch;
     private final GrapeClient client;
-    private final CollectionInfo collection;
+    private final LargePoints large;
     private final ChaosClient.Shared shared;
-    private final Map<Long, ChaosClient.Kept> ledger = new ConcurrentHashMap<>();
+    private final Map<Long, ChaosClient.Kept> ledger;
 
-    FigureEight(ChaosCluster cluster, GrapeClient client, CollectionInfo collection, ChaosClient.Shared shared) {
+    FigureEight(ChaosCluster cluster, GrapeClient client, LargePoints large, ChaosClient.Shared shared) {
         this.cluster = cluster;
         this.client = client;
         this.watch = new ClusterWatch(cluster.processes(), client);
-        this.collection = collection;
+        this.large = large;
+        this.ledger = large.ledger();
         this.shared = shared;
-    }
-
-    /** Returns the points that were acknowledged or seen. */
-    Map<Long, ChaosClient.Kept> ledger() {
-        return ledger;
     }
 
     /** Returns what was done, for people. */
@@ -131,7 +123,7 @@ final class FigureEight {
                 points.keySet().stream().limit(SEEN).mapToLong(Long::longValue).toArray();
         try {
             GetResult seen = client.node(node)
-                    .getAsync(collection, some, false, Consistency.LOCAL)
+                    .getAsync(large.collection(), some, false, Consistency.LOCAL)
                     .orTimeout(READ.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
             for (StoredPoint point : seen.points()) {
@@ -150,16 +142,10 @@ final class FigureEight {
 
     private List<CompletableFuture<?>> write(GrapeClient pinned, int shard, Map<Long, Integer> points) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
-        byte[] payload = new byte[PAYLOAD];
         for (int i = 0; i < POINTS; i++) {
             Map.Entry<Long, Integer> point = shared.newPoint(shard);
-            long id = point.getKey();
-            int value = point.getValue();
-            points.put(id, value);
-            PointBatch batch = new PointBatch(ChaosClient.DIMENSION).add(id, ChaosClient.vector(value), payload);
-            writes.add(pinned.upsertAsync(collection, batch)
-                    .thenAccept(result -> ledger.put(
-                            id, new ChaosClient.Kept(result.position().index(), value))));
+            points.put(point.getKey(), point.getValue());
+            writes.add(large.write(pinned, point));
         }
         return writes;
     }

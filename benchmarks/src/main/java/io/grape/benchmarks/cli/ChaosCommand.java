@@ -2,6 +2,7 @@ package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.chaos.ChaosResult;
 import io.grape.benchmarks.chaos.ChaosRun;
+import io.grape.benchmarks.chaos.nodes.Disks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -65,16 +66,23 @@ final class ChaosCommand implements Callable<Integer> {
             description = "For data and logs (default: ${DEFAULT-VALUE}); kept only if something was violated.")
     private Path directory;
 
+    @Option(
+            names = "--shared-disk",
+            description =
+                    "Mounts no file system for each node, though it could; faults of disks then hit only the journal.")
+    private boolean isDiskShared;
+
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         long first = seed == null ? RandomGenerator.getDefault().nextInt(1 << 20) : seed;
+        Disks disks = isDiskShared ? Disks.SHARED : Disks.bestIn(directory, out::println);
         int broken = 0;
         for (int run = 0; run < runs; run++) {
             Duration duration = Duration.ofMillis((long) (minutes * 60_000));
             out.println("seed " + (first + run) + (defect == null ? "" : ", broken build " + defect));
-            ChaosResult result =
-                    ChaosRun.run(new ChaosRun.Settings(first + run, nodes, duration, directory, defect, faults), out);
+            ChaosResult result = ChaosRun.run(
+                    new ChaosRun.Settings(first + run, nodes, duration, directory, disks, defect, faults), out);
             result.print(out);
             broken += result.violations().isEmpty() ? 0 : 1;
         }

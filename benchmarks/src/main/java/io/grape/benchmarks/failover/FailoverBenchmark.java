@@ -88,7 +88,8 @@ public final class FailoverBenchmark {
      */
     public static Report run(Path directory, int times, PrintWriter progress) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
-        try (ChaosCluster cluster = ChaosCluster.start(home, NODES, BenchCluster.DEFAULT_HEAP, null)) {
+        try (ChaosCluster cluster =
+                ChaosCluster.start(home, NODES, ChaosCluster.Build.shipped(BenchCluster.DEFAULT_HEAP))) {
             try (GrapeClient client =
                     ClusterWatch.connect(cluster.processes(), BenchCluster.PATIENCE, BenchCluster.PATIENCE)) {
                 return new FailoverBenchmark(cluster, client, progress).measure(home, times);

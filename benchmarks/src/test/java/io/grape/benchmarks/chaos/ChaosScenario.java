@@ -2,6 +2,7 @@ package io.grape.benchmarks.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.benchmarks.chaos.nodes.Disks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,7 +21,14 @@ class ChaosScenario {
         StringWriter told = new StringWriter();
 
         ChaosResult result = ChaosRun.run(
-                new ChaosRun.Settings(SEED, 3, Duration.ofSeconds(12), directory, null, List.of()),
+                new ChaosRun.Settings(
+                        SEED,
+                        3,
+                        Duration.ofSeconds(12),
+                        directory,
+                        Disks.bestIn(directory, told::write),
+                        null,
+                        List.of()),
                 new PrintWriter(told));
 
         assertThat(result.violations())

@@ -59,7 +59,19 @@ public enum BrokenBuild {
             "io.grape.node.state.Replies",
             "io.grape.node.state.ClientWindow",
             "holds",
-            code -> code.iconst_0().ireturn()));
+            code -> code.iconst_0().ireturn())),
+    /** A checkpoint names rows that were not forced. Seen by cutting the power of a file system. */
+    CHECKPOINT_NOT_FORCED(
+            new Change(
+                    "io.grape.vectors.segment.DiskSpace",
+                    "io.grape.vectors.segment.StoreImage",
+                    "writeAhead",
+                    CodeBuilder::return_),
+            new Change(
+                    "io.grape.node.checkpoint.CheckpointStep",
+                    "io.grape.node.checkpoint.PlatformCheckpointFiles",
+                    "forceStore",
+                    CodeBuilder::return_));
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of, of records
     private final List<Change> changes;

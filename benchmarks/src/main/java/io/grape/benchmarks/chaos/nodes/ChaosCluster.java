@@ -6,6 +6,7 @@ import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /** Node processes on loopback that can be hurt. One thread. */
@@ -28,35 +30,70 @@ public final class ChaosCluster implements AutoCloseable {
     private final int founders;
     private final Path directory;
     private final List<NodeFaults> faults = new ArrayList<>();
+    private final Disks kind;
+    private final List<Disk> disks = new ArrayList<>();
     private final Set<Integer> paused = new HashSet<>();
 
-    private ChaosCluster(LocalCluster cluster, Path directory) {
+    /**
+     * What the nodes are like.
+     *
+     * @param jvmOptions    of each process
+     * @param configuration sections of YAML that are added to that of each
+     * @param disks         under their data
+     * @param defect        that they have, or null
+     */
+    public record Build(
+            List<String> jvmOptions,
+            String configuration,
+            Disks disks,
+            @Nullable BrokenBuild defect) {
+        /** Returns nodes as they are shipped. */
+        public static Build shipped(List<String> jvmOptions) {
+            return new Build(jvmOptions, "", Disks.SHARED, null);
+        }
+    }
+
+    private ChaosCluster(LocalCluster cluster, Path directory, Disks kind) {
         this.cluster = cluster;
         this.founders = cluster.size();
         this.directory = directory;
+        this.kind = kind;
     }
 
     /**
      * Starts the nodes on an empty directory.
      *
-     * @param jvmOptions of each process
-     * @param defect     that they have, or null
      * @throws IOException if they cannot be started
      */
-    public static ChaosCluster start(Path directory, int nodes, List<String> jvmOptions, @Nullable BrokenBuild defect)
-            throws IOException {
-        List<String> options = new ArrayList<>(jvmOptions);
-        if (defect != null) {
-            options.add("-D" + ChaosNode.DEFECT + "=" + defect.commandName());
+    public static ChaosCluster start(Path directory, int nodes, Build build) throws IOException {
+        List<String> options = new ArrayList<>(build.jvmOptions());
+        if (build.defect() != null) {
+            options.add("-D" + ChaosNode.DEFECT + "=" + build.defect().commandName());
         }
         LocalCluster cluster = LocalCluster.create(
                 new ClusterSpec(nodes, directory, ChaosNode.class.getName(), "force", options), false);
-        ChaosCluster chaos = new ChaosCluster(cluster, directory);
-        for (int node = 1; node <= nodes; node++) {
-            chaos.faults.add(NodeFaults.open(chaos.home(node)));
+        ChaosCluster chaos = new ChaosCluster(cluster, directory, build.disks());
+        try {
+            for (int node = 1; node <= nodes; node++) {
+                Files.writeString(
+                        chaos.home(node).resolve("node.yaml"), build.configuration(), StandardOpenOption.APPEND);
+                chaos.equip(node);
+            }
+            cluster.startAll();
+            return chaos;
+        } catch (IOException failed) {
+            chaos.close();
+            throw failed;
         }
-        cluster.startAll();
-        return chaos;
+    }
+
+    private void equip(int node) throws IOException {
+        faults.add(NodeFaults.open(home(node)));
+        disks.add(kind.at(cluster.dataDirectory(node), faults(node)));
+    }
+
+    private Disk disk(int node) {
+        return disks.get(node - 1);
     }
 
     private Path home(int node) {
@@ -70,7 +107,7 @@ public final class ChaosCluster implements AutoCloseable {
      */
     public int addGuest() throws IOException {
         int node = cluster.addJoining();
-        faults.add(NodeFaults.open(home(node)));
+        equip(node);
         return node;
     }
 
@@ -93,12 +130,19 @@ public final class ChaosCluster implements AutoCloseable {
      * Kills a node and takes away what it had not forced.
      *
      * @param keepsSome whether each sector is lost or kept by chance, else all are lost
-     * @return sectors lost
+     * @return sectors of the journal lost
      * @throws IOException if the files cannot be written
      */
     public int cutPower(int node, boolean keepsSome, RandomGenerator random) throws IOException {
         cluster.kill(node);
-        return UnforcedWrites.cutPower(home(node).resolve(ChaosNode.UNFORCED), keepsSome, random);
+        int lost = UnforcedWrites.cutPower(home(node).resolve(ChaosNode.UNFORCED), keepsSome, random);
+        disk(node).cutPower();
+        return lost;
+    }
+
+    /** Leaves no room on the disk of a node. */
+    public void fillDisk(int node) throws IOException {
+        disk(node).fill();
     }
 
     /** Waits for a moment in which a node has written what it has not forced, so that a power cut can take something. */
@@ -112,22 +156,17 @@ public final class ChaosCluster implements AutoCloseable {
     /** Kills a node and starts it on an empty disk; {@link #heal} puts the old one back. */
     public void swapDisk(int node) throws IOException {
         cluster.kill(node);
-        Files.move(cluster.dataDirectory(node), aside(node));
+        disk(node).takeOut();
         Directories.remove(home(node).resolve(ChaosNode.UNFORCED));
         cluster.start(node);
     }
 
-    private Path aside(int node) {
-        return home(node).resolve("data-aside");
-    }
-
-    private void putDiskBack(int node) throws IOException {
-        if (Files.exists(aside(node))) {
+    private void healDisk(int node) throws IOException {
+        if (disk(node).isOut()) {
             cluster.kill(node);
-            Directories.remove(cluster.dataDirectory(node));
             Directories.remove(home(node).resolve(ChaosNode.UNFORCED));
-            Files.move(aside(node), cluster.dataDirectory(node));
         }
+        disk(node).heal();
     }
 
     /** Starts a node that does not run. */
@@ -186,7 +225,7 @@ public final class ChaosCluster implements AutoCloseable {
         }
         faults.forEach(NodeFaults::heal);
         for (int node : cluster.nodeIds()) {
-            putDiskBack(node);
+            healDisk(node);
             start(node);
         }
     }
@@ -205,5 +244,6 @@ public final class ChaosCluster implements AutoCloseable {
             cluster.stop(node, STOP_TIMEOUT);
         }
         cluster.close();
+        CloseHelper.closeAll(disks);
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.chaos.nodes;
 
+import io.grape.codecs.GrapeException;
 import io.grape.node.GrapeNode;
 import io.grape.node.NodeSeams;
 import io.grape.node.config.NodeConfig;
@@ -37,6 +38,9 @@ final class ChaosNode {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
             System.out.println("serves as node " + config.nodeId());
             node.awaitShutdown();
+        } catch (GrapeException failed) {
+            System.out.println("node ends code=" + failed.code() + " text=" + failed.getMessage());
+            System.exit(FAILED);
         }
     }
 

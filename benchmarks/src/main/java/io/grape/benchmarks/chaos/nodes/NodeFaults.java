@@ -113,7 +113,7 @@ public final class NodeFaults implements AutoCloseable {
     }
 
     /** The disk has no room, or has again. */
-    public void diskFull(boolean isFull) {
+    void diskFull(boolean isFull) {
         buffer.putIntVolatile(DISK_FULL, isFull ? 1 : 0);
     }
 

@@ -1,0 +1,47 @@
+package io.grape.benchmarks.chaos.nodes;
+
+import io.grape.benchmarks.cluster.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A directory on the file system of the machine: only the journal meets faults there, in {@link FaultyFiles}. */
+record SharedDisk(Path directory, NodeFaults faults) implements Disk {
+    @Override
+    public void fill() {
+        faults.diskFull(true);
+    }
+
+    @Override
+    public void cutPower() {
+        // The machine's cache outlives the process.
+    }
+
+    @Override
+    public void takeOut() throws IOException {
+        Files.move(directory, aside());
+    }
+
+    @Override
+    public boolean isOut() {
+        return Files.exists(aside());
+    }
+
+    private Path aside() {
+        return directory.resolveSibling("data-aside");
+    }
+
+    @Override
+    public void heal() throws IOException {
+        faults.diskFull(false);
+        if (isOut()) {
+            Directories.remove(directory);
+            Files.move(aside(), directory);
+        }
+    }
+
+    @Override
+    public void close() {
+        // Nothing is held.
+    }
+}

@@ -1,0 +1,68 @@
+package io.grape.benchmarks.chaos.nodes;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A fault that does not happen lets every run hold. Skipped without the right to mount. */
+class SmallFileSystemTest {
+    private Path data;
+    private Path file;
+    private Disk disk;
+
+    @BeforeEach
+    void mount(@TempDir Path directory) throws IOException {
+        Disks.bestIn(directory, Assumptions::abort);
+        data = directory.resolve("data");
+        disk = new SmallFileSystem(data);
+        file = Files.writeString(data.resolve("file"), "forced", CREATE_NEW, SYNC);
+    }
+
+    @AfterEach
+    void unmount() {
+        CloseHelper.close(disk);
+    }
+
+    @Test
+    void aPowerCutLeavesWhatWasForcedAndNoMore() throws IOException {
+        Files.writeString(file, "cached", StandardOpenOption.WRITE);
+
+        disk.cutPower();
+
+        assertThat(file).hasContent("forced");
+    }
+
+    @Test
+    void aFullDiskTakesNothingUntilItIsHealed() throws IOException {
+        byte[] bytes = new byte[1 << 16];
+        disk.fill();
+        assertThatIOException().isThrownBy(() -> Files.write(data.resolve("more"), bytes));
+
+        disk.heal();
+
+        assertThat(Files.write(data.resolve("more"), bytes)).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void aDiskThatWasOutComesBackAsItWas() throws IOException {
+        disk.takeOut();
+        assertThat(data).isEmptyDirectory();
+        Files.writeString(file, "of the other disk");
+
+        disk.heal();
+
+        assertThat(file).hasContent("forced");
+    }
+}
