@@ -233,6 +233,7 @@
                         <includes><include>io/grape/**</include></includes>
                         <excludes>
                             <exclude>io/grape/codecs/sbe/**</exclude>
+                            <exclude>**/jmh_generated/**</exclude>
                         </excludes>
                     </configuration>
                     <executions>

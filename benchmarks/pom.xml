@@ -11,8 +11,8 @@
     <artifactId>grape-benchmarks</artifactId>
     <name>Grape benchmarks</name>
     <properties>
-        <!-- What measures is not itself measured. -->
-        <jacoco.skip>true</jacoco.skip>
+        <!-- Far below the bar of the other modules: most of this one runs only in `grape bench`, or in processes that it starts. -->
+        <jacoco.line.minimum>0.37</jacoco.line.minimum>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-node</artifactId></dependency>
