@@ -16,7 +16,7 @@ import java.nio.file.StandardOpenOption;
  * A file of fixed length, mapped for reading and writing as a whole.
  *
  * <p>A store into a hole of a mapped file on a full disk kills the process, so whoever stores calls {@link #zeroFill}
- * first: it really writes the range and turns a full disk into an exception. Threads: the creator writes and closes;
+ * first: it really writes the range and as a rule turns a full disk into an exception (docs/adr/0097). Threads: the creator writes and closes;
  * readers must be pinned while they look at {@link #memory()}.
  */
 public final class MappedFile implements AutoCloseable {
