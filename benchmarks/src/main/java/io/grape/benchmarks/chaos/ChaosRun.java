@@ -262,7 +262,7 @@ public final class ChaosRun {
                 return true;
             } catch (GrapeException notYet) {
                 if (notYet.code() != ErrorCode.TIMED_OUT || System.nanoTime() - deadlineNs > 0) {
-                    violations.add("the nodes do not come to one state: " + notYet.getMessage());
+                    violations.add("the nodes do not come to one state; the last attempt: " + notYet.getMessage());
                     return false;
                 }
             }
