@@ -76,7 +76,7 @@ final class CheckpointAgent implements Agent {
         Catalog before = state.machine().catalog();
         int work = apply();
         applying = false;
-        if (state.machine().catalog().size() < before.size()) {
+        if (state.machine().catalog().lacksAnyOf(before)) {
             // Whoever drops a collection may need its room, and its files go with a checkpoint.
             checkpointer.request();
         }

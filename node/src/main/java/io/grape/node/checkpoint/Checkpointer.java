@@ -50,6 +50,9 @@ final class Checkpointer implements AutoCloseable {
     private volatile long closingNs;
     private volatile boolean closing;
 
+    /** Of the last checkpoint that was written here, not installed. */
+    private volatile long writtenIndex;
+
     /** What was given last; guarded by this. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
 
@@ -104,9 +107,18 @@ final class Checkpointer implements AutoCloseable {
         return !busy.get();
     }
 
-    /** Names the checkpoint that followers may still be reading: its directories stay. Pipeline thread. */
+    /**
+     * Names the checkpoint that followers may still be reading: its directories stay. Those that only the one before it kept go now, and not
+     * with another checkpoint, to which a node that refuses writes might never come. Pipeline thread.
+     */
     void streams(@Nullable Checkpoint checkpoint) {
+        Checkpoint before = streamed;
         streamed = checkpoint;
+        if (checkpoint != null
+                && checkpoint.index() == writtenIndex
+                && !directories(checkpoint).containsAll(directories(before))) {
+            run(shared, () -> writer.removeReplaced(checkpoint, this::inUse));
+        }
     }
 
     /** Makes a captured state durable. */
@@ -128,6 +140,7 @@ final class Checkpointer implements AutoCloseable {
             Checkpoint written = writer.write(
                     capture, newest, () -> closing && clock.nanoTime() - closingNs > CLOSE_CHECK_NS, this::pause);
             if (written != null) {
+                writtenIndex = written.index();
                 newest = written;
                 writer.removeReplaced(written, this::inUse);
                 counters.durable(written.index(), clock.nanoTime() - begunNs, written.bytes().length);
@@ -144,11 +157,18 @@ final class Checkpointer implements AutoCloseable {
 
     private Set<String> inUse() {
         Set<String> inUse = new HashSet<>(openStores.get());
-        Checkpoint pinned = streamed;
-        if (pinned != null) {
-            pinned.manifest().stores().forEach(store -> inUse.add(store.directoryName()));
-        }
+        inUse.addAll(directories(streamed));
         return inUse;
+    }
+
+    private static Set<String> directories(@Nullable Checkpoint checkpoint) {
+        Set<String> names = new HashSet<>();
+        if (checkpoint != null) {
+            for (StoreSection store : checkpoint.manifest().stores()) {
+                names.add(store.directoryName());
+            }
+        }
+        return names;
     }
 
     private void pause(long ns) {
