@@ -1,6 +1,7 @@
 package io.grape.benchmarks.chaos.nodes;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -25,10 +27,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  *      8     8  of these forced
  *     16     4  length of the path
  *     20     n  path of the watched file, UTF-8
+ *   3584   512  first sector of the watched file, before the last write to its beginning
  *   4096    16  ring of ranges: position, length
  * </pre>
  *
- * <p>One thread adds, one tells what was forced.
+ * <p>A lost header is the one before it; all else that is lost becomes zeros, which a journal reads as it does old batches. One thread adds, one tells what was forced.
  */
 final class UnforcedWrites {
     private static final int ADDED = 0;
@@ -39,6 +42,7 @@ final class UnforcedWrites {
     private static final int RANGE = 16;
     private static final int PLACES = 1 << 14;
     private static final int SECTOR = 512;
+    private static final int OLD_HEADER = RING - SECTOR;
 
     private final UnsafeBuffer buffer;
 
@@ -73,7 +77,12 @@ final class UnforcedWrites {
     }
 
     /** Notes a range before it is written. */
-    void add(long position, int length) {
+    void add(long position, int length) throws IOException {
+        if (position == 0) {
+            try (InputStream file = Files.newInputStream(watched())) {
+                buffer.putBytes(OLD_HEADER, Arrays.copyOf(file.readNBytes(SECTOR), SECTOR));
+            }
+        }
         long added = added();
         if (added - buffer.getLongVolatile(FORCED) == PLACES) {
             throw new IllegalStateException("more than " + PLACES + " writes without a force");
@@ -131,10 +140,12 @@ final class UnforcedWrites {
         return lost;
     }
 
+    private Path watched() {
+        return Path.of(buffer.getStringWithoutLengthUtf8(PATH, buffer.getInt(PATH_LENGTH)));
+    }
+
     private int loseSectors(boolean keepsSome, RandomGenerator random) throws IOException {
-        byte[] name = new byte[buffer.getInt(PATH_LENGTH)];
-        buffer.getBytes(PATH, name);
-        Path watched = Path.of(new String(name, StandardCharsets.UTF_8));
+        Path watched = watched();
         int lost = 0;
         long added = added();
         if (Files.exists(watched)) {
@@ -150,14 +161,18 @@ final class UnforcedWrites {
         return lost;
     }
 
-    private static int lose(FileChannel channel, long position, long length, boolean keepsSome, RandomGenerator random)
+    private int lose(FileChannel channel, long position, long length, boolean keepsSome, RandomGenerator random)
             throws IOException {
         int lost = 0;
         long end = Math.min(position + length, channel.size());
         for (long at = position; at < end; at = (at / SECTOR + 1) * SECTOR) {
             if (!keepsSome || random.nextBoolean()) {
                 int bytes = (int) (Math.min(end, (at / SECTOR + 1) * SECTOR) - at);
-                channel.write(ByteBuffer.allocate(bytes), at);
+                byte[] old = new byte[bytes];
+                if (at == 0) {
+                    buffer.getBytes(OLD_HEADER, old);
+                }
+                channel.write(ByteBuffer.wrap(old), at);
                 lost++;
             }
         }

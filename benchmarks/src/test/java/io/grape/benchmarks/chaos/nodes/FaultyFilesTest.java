@@ -62,6 +62,20 @@ class FaultyFilesTest {
         assertThat(UnforcedWrites.cutPower(unforced, true, random)).isZero();
     }
 
+    /** Chaos, seed 2304: zeros in its place are damage, which no power cut does. */
+    @Test
+    void aHeaderThatWasWrittenAgainAndNotForcedIsTheOldOne() throws IOException {
+        try (JournalFile journal = files.create(file)) {
+            journal.write(ones(LENGTH), 0);
+            journal.force();
+            journal.write(ByteBuffer.wrap(new byte[] {2, 2, 2}), 0);
+        }
+
+        assertThat(UnforcedWrites.cutPower(unforced, false, random)).isOne();
+
+        assertThat(Files.readAllBytes(file)).containsOnly(1);
+    }
+
     @Test
     void whatIsReopenedIsStillWatched() throws IOException {
         files.create(file).close();
