@@ -28,7 +28,7 @@ record NoRoom(Path directory, LongSupplier freeBytes) {
             case VectorsException store -> store.reason() == Reason.DISK_FULL;
             // Java has no error numbers.
             case IOException system -> String.valueOf(system.getMessage()).contains("No space left");
-            // A store into a mapping: Linux wants blocks for all of a large page, also where the file has a hole.
+            // A store into a mapping, which can fail although zeros were written there (docs/adr/0097).
             case InternalError _ -> freeBytes.getAsLong() < NEXT_TO_NOTHING;
             default -> false;
         };
@@ -36,13 +36,13 @@ record NoRoom(Path directory, LongSupplier freeBytes) {
         return isIt || (cause != null && explains(cause));
     }
 
-    /** Returns such a failure with a code, and with what to do. */
+    /** Returns such a failure with a code, what to do, and what the system said: a store takes any failed write for a full disk. */
     FaultException fault(ErrorCode code, Throwable failure) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 code,
                 "the disk of " + directory + " takes no more: make room and start the node again ("
-                        + failure.getMessage() + ")",
+                        + failure.getMessage() + (failure.getCause() == null ? "" : "; " + failure.getCause()) + ")",
                 failure);
     }
 }

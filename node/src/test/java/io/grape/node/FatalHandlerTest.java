@@ -32,6 +32,13 @@ class FatalHandlerTest {
     }
 
     @Test
+    void whatTheSystemSaidOfAFailedWriteIsNotHidden() {
+        Throwable failure = new VectorsException(Reason.DISK_FULL, "disk full?", new IOException("Input/output error"));
+
+        assertThat(lastWord(failure, PLENTY)).hasMessageContaining("Input/output error");
+    }
+
+    @Test
     void noDefectIsBlamedOnTheDisk() {
         Throwable defect = new IllegalStateException();
 

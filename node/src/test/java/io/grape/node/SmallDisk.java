@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /** A file system in memory that can really be full. Without the right to mount one, the test is skipped. */
@@ -43,7 +44,13 @@ record SmallDisk(Path root) implements AutoCloseable {
 
     private static boolean run(String... command) {
         try {
-            return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
+            return new ProcessBuilder(command)
+                            .start()
+                            .onExit()
+                            .orTimeout(30, TimeUnit.SECONDS)
+                            .join()
+                            .exitValue()
+                    == 0;
         } catch (IOException ex) {
             return false;
         }
