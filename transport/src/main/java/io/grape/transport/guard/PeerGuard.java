@@ -211,11 +211,14 @@ public final class PeerGuard {
         if (isOpen || nowNs - session.askNs < 0 || !(session.isBelieved || challenges.take(nowNs))) {
             return;
         }
+        // A challenge without an answer is repeated as it was: its proof may be seconds away, behind a snapshot.
+        if (!session.isChallenged || session.claimedNode != source) {
+            session.nonceHigh = random.nextLong();
+            session.nonceLow = random.nextLong();
+        }
         session.claimedNode = source;
         session.isChallenged = true;
         session.challengedNs = nowNs;
-        session.nonceHigh = random.nextLong();
-        session.nonceLow = random.nextLong();
         challengeOut
                 .wrapAndApplyHeader(out, 0, headerOut)
                 .sourceNodeId(nodeId)
@@ -275,8 +278,11 @@ public final class PeerGuard {
 
     private void onProof(PeerProofDecoder given, int streamId, int sessionId) {
         @Nullable Session session = sessions.get(key(streamId, sessionId));
-        if (session == null || !session.isChallenged) {
-            refuse(given.sourceNodeId(), "it was not asked for");
+        if (session == null
+                || !session.isChallenged
+                || given.nonceHigh() != session.nonceHigh
+                || given.nonceLow() != session.nonceLow) {
+            refuse(given.sourceNodeId(), "it is late, or was not asked for");
             return;
         }
         // Whatever it is, the number is used up: a guess costs a challenge, and those are so many a second.

@@ -8,14 +8,18 @@ import io.grape.codecs.sbe.PeerHelloDecoder;
 import io.grape.codecs.sbe.PeerHelloEncoder;
 import io.grape.codecs.sbe.PeerProofDecoder;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two guards and a stranger on a network of lists: a stream from node A to node B has the Aeron session 100 * A + 10 * B + stream. */
 class PeerGuardTest {
@@ -180,6 +184,42 @@ class PeerGuardTest {
         nowNs += PeerGuard.BELIEVED_NS;
         two.guard.doWork();
         assertThat(two.hears(raftMessage(1, 2, RAFT))).isFalse();
+    }
+
+    /** A proof stands in line with all else on its stream: behind a snapshot on a narrow link, for seconds. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 8, 16})
+    void aPeerIsStillHeardWhenEachMessageTakesAsLongAsSoManyHellos(int hellos) {
+        handshake();
+        Deque<List<Sent>> underWay = new ArrayDeque<>();
+        for (; nowNs < 4 * PeerGuard.BELIEVED_NS; nowNs += PeerGuard.HELLO_INTERVAL_NS) {
+            one.guard.doWork();
+            two.guard.doWork();
+            if (underWay.size() == hellos) {
+                underWay.remove().forEach(sent -> (sent.to() == 1 ? one : two).hears(sent));
+            }
+            underWay.add(List.copyOf(network));
+            network.clear();
+
+            assertThat(two.hears(raftMessage(1, 2, RAFT)))
+                    .as("after %d ms", nowNs / 1_000_000)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aLateProofDoesNotUseUpTheNextChallenge() {
+        Sent late =
+                handshake().stream().filter(sent -> sent.from() == 1).toList().getLast();
+        assertThat(late.templateId()).isEqualTo(PeerProofDecoder.TEMPLATE_ID);
+        two.guard.forget(RAFT, late.sessionId());
+        two.hears(new Sent(1, 2, RAFT, hello(1, 2)));
+
+        two.hears(late);
+        assertThat(two.hears(raftMessage(1, 2, RAFT))).isFalse();
+        deliver();
+
+        assertThat(two.hears(raftMessage(1, 2, RAFT))).isTrue();
     }
 
     @Test
