@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *                        than {@link GrapeClient#lastSequence()} was, because an old sequence is answered with its old
  *                        outcome
  * @param aeronDirectory  directory of a running media driver; null starts one inside the client
- * @param responseHost    name or address of this machine as the nodes see it
+ * @param responseHost    name or address of this machine to which nodes answer; null takes the one from which the endpoints are reached, and
+ *                        loopback if there is only "ipc"
  * @param requestTimeout  how long a request is tried before it fails with TIMED_OUT
  * @param connectTimeout  how long {@link GrapeClient#connect} looks for a node that answers
  * @param attemptTimeout  how long one attempt waits before the leader is looked for again
@@ -35,7 +36,7 @@ public record ClientConfig(
         long clientId,
         long firstSequence,
         @Nullable Path aeronDirectory,
-        String responseHost,
+        @Nullable String responseHost,
         Duration requestTimeout,
         Duration connectTimeout,
         Duration attemptTimeout,
@@ -63,7 +64,7 @@ public record ClientConfig(
         if (firstSequence < 1) {
             throw invalid("firstSequence", "must be at least 1, not " + firstSequence);
         }
-        if (responseHost.isBlank()) {
+        if (responseHost != null && responseHost.isBlank()) {
             throw invalid("responseHost", "must not be empty");
         }
         checkPositive("requestTimeout", requestTimeout);
@@ -127,7 +128,7 @@ public record ClientConfig(
         private long clientId;
         private long firstSequence = 1;
         private @Nullable Path aeronDirectory;
-        private String responseHost = "localhost";
+        private @Nullable String responseHost;
         private Duration requestTimeout = Duration.ofSeconds(10);
         private Duration connectTimeout = Duration.ofSeconds(10);
         private Duration attemptTimeout = Duration.ofSeconds(1);
@@ -182,8 +183,8 @@ public record ClientConfig(
             return this;
         }
 
-        /** Sets the name or address of this machine as the nodes see it. */
-        public Builder responseHost(String value) {
+        /** Sets the name or address of this machine to which nodes answer, where its routes do not name the right one. */
+        public Builder responseHost(@Nullable String value) {
             responseHost = value;
             return this;
         }

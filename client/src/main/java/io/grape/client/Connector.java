@@ -2,8 +2,10 @@ package io.grape.client;
 
 import io.grape.client.session.AeronNetwork;
 import io.grape.client.session.ClientCore;
+import io.grape.client.session.ClientNetwork;
 import io.grape.client.session.SessionConfig;
 import io.grape.codecs.GrapeException;
+import io.grape.transport.SourceAddress;
 import io.grape.transport.StreamId;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
@@ -55,12 +57,21 @@ final class Connector {
         return core;
     }
 
+    private static String responseHost(ClientConfig config) {
+        String named = config.responseHost();
+        return named != null
+                ? named
+                : SourceAddress.towards(config.endpoints().stream()
+                        .filter(endpoint -> !endpoint.equals(ClientNetwork.IPC_ENDPOINT))
+                        .toList());
+    }
+
     /** Opens the network; a driver that cannot listen as it is told is of no use to anybody. */
     private static AeronNetwork listen(ClientConfig config, DriverHandle handle, SecureRandom random) {
         try {
             return AeronNetwork.open(
                     handle,
-                    config.responseHost(),
+                    responseHost(config),
                     config.usesIpc(),
                     config.usesIpc() ? random.nextInt(FIRST_IPC_STREAM_ID, Integer.MAX_VALUE) : StreamId.EGRESS,
                     System::nanoTime);

@@ -6,9 +6,11 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.transport.FreePorts;
+import io.grape.transport.SourceAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -67,8 +69,11 @@ public final class EmbeddedGrape implements AutoCloseable {
     public static EmbeddedGrape start(NodeConfig config, UnaryOperator<ClientConfig.Builder> tuning) {
         GrapeNode node = GrapeNode.launch(config);
         try {
-            ClientConfig.Builder builder =
-                    ClientConfig.builder().ipc(node.driverDirectory()).connectTimeout(CONNECT_TIMEOUT);
+            // Groups that other members lead answer over the network.
+            ClientConfig.Builder builder = ClientConfig.builder()
+                    .ipc(node.driverDirectory())
+                    .responseHost(SourceAddress.towards(List.of(config.endpoint())))
+                    .connectTimeout(CONNECT_TIMEOUT);
             return new EmbeddedGrape(
                     node, GrapeClient.connect(tuning.apply(builder).build()));
         } catch (RuntimeException failed) {

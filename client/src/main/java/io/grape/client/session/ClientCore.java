@@ -107,7 +107,8 @@ public final class ClientCore implements AutoCloseable {
         } catch (TimeoutException late) {
             throw new GrapeException(
                     ErrorCode.TIMED_OUT,
-                    "No node answered at " + config.endpoints() + ". Check that they run and that UDP reaches them.",
+                    "No node answered at " + config.endpoints()
+                            + ". Check that they run, that UDP reaches them, and that they can send UDP to this machine.",
                     late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

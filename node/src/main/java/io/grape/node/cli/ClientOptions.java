@@ -38,6 +38,12 @@ final class ClientOptions {
             description = "Holds the API key in its first line. Default: the key in the variable " + KEY_VARIABLE)
     private @Nullable Path keyFile;
 
+    @Option(
+            names = "--response-host",
+            paramLabel = "HOST",
+            description = "Address of this machine to which nodes answer. Default: the one from which they are reached")
+    private @Nullable String responseHost;
+
     private byte[] credentials() {
         String key = System.getenv(KEY_VARIABLE);
         if (keyFile != null) {
@@ -59,6 +65,7 @@ final class ClientOptions {
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         return ClientConfig.builder()
                 .endpoints(endpoints)
+                .responseHost(responseHost)
                 .connectTimeout(timeout)
                 .requestTimeout(timeout)
                 .credentials(credentials());
