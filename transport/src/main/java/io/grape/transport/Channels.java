@@ -1,10 +1,12 @@
 package io.grape.transport;
 
+import io.aeron.driver.Configuration;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import org.agrona.SystemUtil;
 
 /**
  * Aeron channel strings: ours are built here, and those that strangers send are checked here.
@@ -23,7 +25,7 @@ public final class Channels {
     static final int DEFAULT_MTU_LENGTH = 1408;
 
     /** The loopback takes 64 KiB; fewer and larger packets cost fewer system calls. */
-    static final int LOOPBACK_MTU_LENGTH = 32 * 1024;
+    public static final int LOOPBACK_MTU_LENGTH = 32 * 1024;
 
     private static final int MTUS_OF_A_TERM = 8;
 
@@ -162,10 +164,11 @@ public final class Channels {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
+    /** Aeron's own property says it, for a network that takes more than Ethernet, or less. */
     private static int mtuLength(String endpoint, int termLengthBytes) {
-        return isLoopback(host(endpoint))
-                ? Math.min(LOOPBACK_MTU_LENGTH, termLengthBytes / MTUS_OF_A_TERM)
-                : DEFAULT_MTU_LENGTH;
+        int usual = isLoopback(host(endpoint)) ? LOOPBACK_MTU_LENGTH : DEFAULT_MTU_LENGTH;
+        return Math.min(
+                SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, usual), termLengthBytes / MTUS_OF_A_TERM);
     }
 
     /** Looks only at names and literals, because a look-up could block the caller. */

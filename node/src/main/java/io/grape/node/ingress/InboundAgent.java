@@ -29,8 +29,10 @@ import org.agrona.concurrent.NanoClock;
  * sender back; a request is answered with back-pressure. Thread: its own, or the pipeline's.
  */
 public final class InboundAgent implements Agent {
-    private static final int RAFT_LIMIT = 128;
-    private static final int INGRESS_LIMIT = 64;
+    /** Fragments in a turn; between machines a vector may be several. */
+    private static final int RAFT_LIMIT = 512;
+
+    private static final int INGRESS_LIMIT = 256;
 
     private final NodeStreams transport;
     private final InboundRing ring;

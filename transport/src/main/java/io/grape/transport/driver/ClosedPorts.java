@@ -5,7 +5,6 @@ import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.grape.codecs.HotPath;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
@@ -70,12 +69,28 @@ final class ClosedPorts {
                 refusals.incrementAndGet();
                 return null;
             } catch (IOException failed) {
-                throw unreadable(failed);
+                // Any other answer of the network to what was sent, such as "no route to host".
+                onSendError(failed, connectAddress, errorHandler);
+                return null;
             }
         }
 
-        private static UncheckedIOException unreadable(IOException cause) {
-            return new UncheckedIOException(cause);
+        /** What the system has no way for counts as lost: Aeron would try it again in each turn, and have an exception each time. */
+        @Override
+        @HotPath
+        public int send(ByteBuffer buffer) {
+            DatagramChannel socket = sendDatagramChannel;
+            if (socket == null || !socket.isConnected()) {
+                return super.send(buffer);
+            }
+            try {
+                return socket.write(buffer);
+            } catch (PortUnreachableException refused) {
+                return 0;
+            } catch (IOException noWay) {
+                onSendError(noWay, connectAddress, errorHandler);
+                return buffer.remaining();
+            }
         }
 
         @Override

@@ -86,9 +86,13 @@ final class DatagramReader {
     static DatagramReader of(DatagramChannel channel) throws ReflectiveOperationException {
         // A read of no socket has the JVM link all that the first real one would wait for.
         new DatagramReader(-1).receive(ByteBuffer.allocateDirect(1));
+        return new DatagramReader(descriptorOf(channel));
+    }
+
+    static int descriptorOf(DatagramChannel channel) throws ReflectiveOperationException {
         // By its name, because the compiler shows no such package when it builds for a release.
-        return new DatagramReader((Integer)
-                Class.forName(CHANNELS + ".SelChImpl").getMethod("getFDVal").invoke(channel));
+        return (Integer)
+                Class.forName(CHANNELS + ".SelChImpl").getMethod("getFDVal").invoke(channel);
     }
 
     /**

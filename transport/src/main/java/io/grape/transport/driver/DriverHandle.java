@@ -42,8 +42,10 @@ public final class DriverHandle implements AutoCloseable {
     /** With work: after them it is given up that the driver of the poller comes to an end of it. */
     private static final int LAST_TURNS = 1_000;
 
-    /** Of the driver in one of the poller's: each reads one datagram of a socket. */
-    private static final int MAX_TURNS = 8;
+    /** Of the driver in one of the poller's: each reads one datagram of a socket, and sends one of a stream. */
+    private static final int MAX_TURNS = 128;
+
+    private static final int MAX_BURST_BYTES = 256 * 1024;
 
     private static final long EMBEDDED_LIVENESS_NS = TimeUnit.MINUTES.toNanos(10);
     private static final long EMBEDDED_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS);
@@ -186,8 +188,7 @@ public final class DriverHandle implements AutoCloseable {
 
     private static MediaDriver launch(DriverConfig config, Path directory, Waits waits, ClosedPorts ports) {
         SocketWait sockets = waits.sockets();
-        int receiveLength = socketBufferLength(RMEM_MAX, config.socketBufferLength());
-        MediaDriver.Context context = new MediaDriver.Context()
+        MediaDriver.Context context = withBuffers(new MediaDriver.Context(), config.socketBufferLength())
                 .aeronDirectoryName(directory.toString())
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
@@ -200,9 +201,6 @@ public final class DriverHandle implements AutoCloseable {
                 .asyncExecutorIdleStrategy(waits.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
                 .receiverIdleStrategy(config.idleMode().newStrategy())
-                .socketRcvbufLength(receiveLength)
-                .socketSndbufLength(socketBufferLength(WMEM_MAX, config.socketBufferLength()))
-                .initialWindowLength(Math.min(MAX_WINDOW_LENGTH, receiveLength / 2))
                 .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS))
                 .clientLivenessTimeoutNs(EMBEDDED_LIVENESS_NS)
                 .publicationUnblockTimeoutNs(EMBEDDED_UNBLOCK_NS)
@@ -210,7 +208,7 @@ public final class DriverHandle implements AutoCloseable {
         if (sockets == null) {
             ports.watch(context);
         } else {
-            sockets.watch(context, ports);
+            sockets.watch(context.sharedIdleStrategy(sockets.endingTurns(waits.idle())), ports);
         }
         try {
             return MediaDriver.launch(context);
@@ -223,6 +221,14 @@ public final class DriverHandle implements AutoCloseable {
                             + ". Check that the directory can be written and has room.",
                     failed);
         }
+    }
+
+    /** Gives a driver socket buffers of so many bytes, or of what the platform grants, and a window that fits them. */
+    public static MediaDriver.Context withBuffers(MediaDriver.Context context, int wishedLength) {
+        int receiveLength = socketBufferLength(RMEM_MAX, wishedLength);
+        return context.socketRcvbufLength(receiveLength)
+                .socketSndbufLength(socketBufferLength(WMEM_MAX, wishedLength))
+                .initialWindowLength(Math.min(MAX_WINDOW_LENGTH, receiveLength / 2));
     }
 
     private static ThreadingMode threadingMode(DriverThreads threads) {
@@ -258,13 +264,7 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     private static ErrorHandler errorHandler() {
-        return failure -> {
-            if (failure instanceof AeronException known && known.category() == AeronException.Category.WARN) {
-                LOG.warn("aeron: {}", known.getMessage());
-            } else {
-                LOG.error("aeron: {}", failure.getMessage(), failure);
-            }
-        };
+        return new DriverErrors(LOG, System::nanoTime);
     }
 
     /**
@@ -358,16 +358,26 @@ public final class DriverHandle implements AutoCloseable {
             return 0;
         }
         int work = aeron.conductorAgentInvoker().invoke();
-        for (int turn = 0; turn < MAX_TURNS; turn++) {
-            long before = sockets == null ? 0 : sockets.datagrams();
-            work += driverWork.invoke();
-            if (sockets == null || sockets.datagrams() == before) {
-                break;
-            }
-        }
+        work += sockets == null ? driverWork.invoke() : burst(driverWork, sockets);
         // A client that has timed out closes itself in its turn, and unmaps the commands.
         if (!aeron.isClosed()) {
             resolver.onCommandsRead(commands.consumerPosition());
+        }
+        return work;
+    }
+
+    /** A batch of entries is many datagrams on Ethernet: with few in each turn of the poller, each few would be written and forced. */
+    @HotPath
+    private static int burst(AgentInvoker driver, SocketWait sockets) {
+        long limit = sockets.receivedBytes() + MAX_BURST_BYTES;
+        int work = 0;
+        for (int turn = 0; turn < MAX_TURNS; turn++) {
+            long before = sockets.receivedBytes();
+            work += driver.invoke();
+            boolean isGathering = sockets.endTurn();
+            if (sockets.receivedBytes() >= limit || (sockets.receivedBytes() == before && !isGathering)) {
+                break;
+            }
         }
         return work;
     }

@@ -1,5 +1,6 @@
 package io.grape.transport.driver;
 
+import io.aeron.CommonContext;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
@@ -15,8 +16,12 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.SystemUtil;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +39,15 @@ final class SocketWait implements AutoCloseable {
     /** A socket of a publication is read so often while nobody waits: what comes there is in no hurry, and seldom. */
     private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Datagrams of a socket after which a {@link DatagramReader} is made: a start, and a client that asks once, do not pay for it. */
-    private static final int READER_AFTER = 200;
+    /** Datagrams of a socket after which a {@link DatagramReader} or a {@link DatagramBatch} is made: a start, and a client that asks once, do not pay for it. */
+    private static final int LINK_AFTER = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(SocketWait.class);
 
     private final Selector selector;
     private final Consumer<SelectionKey> onReady = this::onReady;
-    private long datagrams;
+    private final List<DatagramBatch> batches = new ArrayList<>();
+    private long receivedBytes;
     private long waits;
 
     private SocketWait(Selector selector) {
@@ -98,10 +104,40 @@ final class SocketWait implements AutoCloseable {
         }
     }
 
-    /** Returns how many datagrams of data were read so far. The thread that does the driver's work. */
+    /** Returns the bytes of streams that were read so far. The thread that does the driver's work. */
     @HotPath
-    long datagrams() {
-        return datagrams;
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    /** To be called after each turn of the driver, by its thread; returns whether datagrams are gathered that wait for the next. */
+    @HotPath
+    boolean endTurn() {
+        boolean isGathering = false;
+        for (int i = 0; i < batches.size(); i++) {
+            isGathering |= batches.get(i).endTurn();
+        }
+        return isGathering;
+    }
+
+    /** Returns how a driver with a thread of its own is to wait, so that its turns are {@link #endTurn ended}. */
+    IdleStrategy endingTurns(IdleStrategy idle) {
+        return new IdleStrategy() {
+            @Override
+            public void idle(int workCount) {
+                idle.idle(endTurn() ? 1 : workCount);
+            }
+
+            @Override
+            public void idle() {
+                idle(0);
+            }
+
+            @Override
+            public void reset() {
+                idle.reset();
+            }
+        };
     }
 
     /** Ends the wait, or the next one if there is none. */
@@ -151,8 +187,8 @@ final class SocketWait implements AutoCloseable {
         public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
             InetSocketAddress from = read(buffer);
             if (from != null) {
-                datagrams++;
-                if (++received == READER_AFTER) {
+                receivedBytes += buffer.position();
+                if (++received == LINK_AFTER) {
                     wantReader();
                 }
             }
@@ -187,6 +223,10 @@ final class SocketWait implements AutoCloseable {
     /** A socket on which receivers say how far they are and what they miss. */
     private final class Sending extends ClosedPorts.Endpoint {
         private final NanoClock clock;
+        private final int mtuLength;
+        private volatile @Nullable SegmentOffload offload;
+        private @Nullable DatagramBatch batch;
+        private long longDatagrams;
         private boolean isReady;
         private long lookedNs;
         private long waitsSeen;
@@ -194,6 +234,48 @@ final class SocketWait implements AutoCloseable {
         Sending(ClosedPorts ports, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
             super(ports, channel, statusIndicator, context);
             this.clock = context.senderCachedNanoClock();
+            String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
+            this.mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
+        }
+
+        @Override
+        @HotPath
+        public int send(ByteBuffer buffer) {
+            if (batch != null) {
+                return batch.send(buffer);
+            }
+            if (DatagramBatch.mayBegin(buffer.remaining(), mtuLength) && ++longDatagrams >= LINK_AFTER) {
+                wantBatch();
+            }
+            return super.send(buffer);
+        }
+
+        private void wantBatch() {
+            SegmentOffload made = offload;
+            if (made != null) {
+                batch = new DatagramBatch(super::send, made, mtuLength);
+                batches.add(batch);
+            } else if (longDatagrams == LINK_AFTER && DatagramReader.isAvailable()) {
+                Thread.ofPlatform().daemon().name("grape-link-setsockopt").start(this::makeOffload);
+            }
+        }
+
+        private void makeOffload() {
+            try {
+                offload = new SegmentOffload(sendDatagramChannel);
+            } catch (ReflectiveOperationException refused) {
+                LOG.info("datagrams are sent one by one: {}", refused.toString());
+            }
+        }
+
+        @Override
+        public void close() {
+            if (batch != null) {
+                batches.remove(batch);
+                batch.close();
+                batch = null;
+            }
+            super.close();
         }
 
         @Override

@@ -3,8 +3,14 @@ package io.grape.transport.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.ExclusivePublication;
+import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,6 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Waits are for an hour: what ends them is what is tested. */
 @Timeout(60)
@@ -85,6 +93,41 @@ class SocketWaitTest {
         try (SocketWait sockets = SocketWait.open()) {
             assertThat(new WakeableIdle(IdleMode.YIELD, HOUR_NS, sockets).isWokenBySockets())
                     .isFalse();
+        }
+    }
+
+    /** One message at a time: a batch that stayed behind would wait for a heartbeat, and all of them for minutes. */
+    @ParameterizedTest
+    @EnumSource(names = {"POLLER", "SHARED"})
+    void messagesOfManyDatagramsArriveAsTheyWereWithoutBeingSentAgain(DriverThreads threads) {
+        DriverConfig config = DriverConfig.embedded().withThreads(threads).withDirectory(folder.resolve("driver"));
+        try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
+            Subscription in = driver.aeron().addSubscription("aeron:udp?endpoint=localhost:0", 7);
+            while (in.resolvedEndpoint() == null) {
+                driver.doWork();
+            }
+            ExclusivePublication out =
+                    driver.aeron().addExclusivePublication("aeron:udp?mtu=1408|endpoint=" + in.resolvedEndpoint(), 7);
+            List<byte[]> heard = new ArrayList<>();
+            FragmentAssembler hearing = new FragmentAssembler((buffer, offset, length, header) -> {
+                heard.add(new byte[length]);
+                buffer.getBytes(offset, heard.getLast());
+            });
+            SplittableRandom random = new SplittableRandom(1);
+
+            for (int i = 0; i < 1_500; i++) {
+                byte[] message = new byte[random.nextInt(1, 20_000)];
+                random.nextBytes(message);
+                for (boolean isSent = false; heard.isEmpty(); driver.idle().wake()) {
+                    isSent = isSent || (in.isConnected() && out.offer(new UnsafeBuffer(message)) > 0);
+                    driver.doWork();
+                    in.poll(hearing, 100);
+                }
+                assertThat(Arrays.mismatch(heard.removeLast(), message)).isEqualTo(-1);
+            }
+
+            assertThat(driver.aeron().countersReader().getCounterValue(SystemCounterDescriptor.RETRANSMITS_SENT.id()))
+                    .isZero();
         }
     }
 
