@@ -3,6 +3,7 @@ package io.grape.benchmarks.cli;
 import io.grape.benchmarks.replication.Load;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
 import io.grape.benchmarks.report.Report;
+import io.grape.transport.Channels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -103,6 +104,13 @@ final class ReplicationCommand implements Callable<Integer> {
     private String idle;
 
     @Option(
+            names = "--mtu",
+            paramLabel = "BYTES",
+            description =
+                    "Of the longest datagram of ours and of Aeron Cluster; 1408 is as between machines (default: ${DEFAULT-VALUE}, as ours on loopback).")
+    private int mtuLength = Channels.LOOPBACK_MTU_LENGTH;
+
+    @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/replication",
@@ -112,8 +120,8 @@ final class ReplicationCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Load load = bench.isQuick()
-                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idle)
-                : new Load(sizes, rates, windows, shares, seconds, warmUp, idle);
+                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idle, mtuLength)
+                : new Load(sizes, rates, windows, shares, seconds, warmUp, idle, mtuLength);
         for (String policy : policies) {
             Map<String, Report> reports = ReplicationBenchmark.run(
                     directory, policy, alone ? List.of() : peers, groups, load, bench.isQuick() ? 1 : rounds);

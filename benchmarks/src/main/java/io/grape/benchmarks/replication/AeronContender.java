@@ -21,7 +21,7 @@ final class AeronContender implements Contender {
     }
 
     /** Aeron Cluster at a file sync level: 0 leaves it to the page cache, 1 and 2 force. */
-    record Theirs(int syncLevel, String idle) implements Launch {
+    record Theirs(int syncLevel, String idle, int mtuLength) implements Launch {
         @Override
         public String name() {
             return "Aeron Cluster 1.51.0, file sync level " + syncLevel;
@@ -41,7 +41,7 @@ final class AeronContender implements Contender {
                 Path home = directory.resolve("member-" + member);
                 contender.members.add(ChildJvm.start(
                         AeronMember.class,
-                        ReplicationBenchmark.HEAP,
+                        AeronTuning.jvmOptions(mtuLength),
                         home.resolve("member.log"),
                         List.of(
                                 Integer.toString(member),

@@ -1,18 +1,17 @@
 package io.grape.benchmarks.replication;
 
+import io.aeron.CommonContext;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.grape.transport.driver.IdleMode;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Aeron Cluster: an entry is a session message that the clustered service sends back once it is committed. */
+/** Aeron Cluster: an entry is a session message that the clustered service answers once it is committed. */
 final class AeronLogClient implements LogClient, EgressListener {
     private static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -23,22 +22,24 @@ final class AeronLogClient implements LogClient, EgressListener {
     private int entryBytes = Long.BYTES;
     private long nextKeepAliveNs = System.nanoTime();
 
-    AeronLogClient(String ingressEndpoints, String idleStrategy, Path directory, Outcomes outcomes) {
+    AeronLogClient(String ingressEndpoints, String idleStrategy, Outcomes outcomes) {
         this.outcomes = outcomes;
         IdleMode idle = IdleMode.of(idleStrategy);
-        this.driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(directory.toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(idle.newStrategy())
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true));
-        this.cluster = AeronCluster.connect(new AeronCluster.Context()
-                .aeronDirectoryName(directory.toString())
-                .egressListener(this)
-                .egressChannel("aeron:udp?endpoint=localhost:0")
-                .ingressChannel("aeron:udp?term-length=4m")
-                .ingressEndpoints(ingressEndpoints)
-                .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
+        // In shared memory, as ours is.
+        this.driver = MediaDriver.launch(AeronTuning.driver(CommonContext.generateRandomDirName(), idle));
+        try {
+            this.cluster = AeronCluster.connect(new AeronCluster.Context()
+                    .aeronDirectoryName(driver.aeronDirectoryName())
+                    .egressListener(this)
+                    .egressChannel("aeron:udp?endpoint=localhost:0")
+                    .ingressChannel("aeron:udp?term-length=4m")
+                    .ingressEndpoints(ingressEndpoints)
+                    .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
+        } catch (RuntimeException failed) {
+            // Its thread would keep the process.
+            driver.close();
+            throw failed;
+        }
     }
 
     @Override

@@ -13,8 +13,6 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.grape.transport.driver.IdleMode;
 import java.nio.file.Path;
@@ -25,7 +23,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ShutdownSignalBarrier;
 
 /**
- * One member process of Aeron Cluster with a service that answers each committed message with itself: shared driver, shared archive,
+ * One member process of Aeron Cluster with a service that answers each committed message with its number: shared driver, shared archive,
  * consensus module and service have a thread each, as in its samples for few cores.
  *
  * <p>Arguments: member, base port, directory, file sync level, idle strategy.
@@ -33,6 +31,9 @@ import org.agrona.concurrent.ShutdownSignalBarrier;
 final class AeronMember {
     static final int PORTS = 5;
     private static final String HOST = "localhost";
+
+    /** Of streams that carry no entries; their terms of 64 KiB are too short for long datagrams. */
+    private static final int CONTROL_MTU_LENGTH = 1408;
 
     private AeronMember() {}
 
@@ -46,11 +47,12 @@ final class AeronMember {
         String driverDirectory = CommonContext.getAeronDirectoryName() + "-bench-" + basePort + "-" + member;
         AeronArchive.Context archive = new AeronArchive.Context()
                 .aeronDirectoryName(driverDirectory)
+                .controlMtuLength(CONTROL_MTU_LENGTH)
                 .controlRequestChannel("aeron:ipc?term-length=64k")
                 .controlResponseChannel("aeron:ipc?term-length=64k");
         try (ShutdownSignalBarrier barrier = new ShutdownSignalBarrier();
                 ClusteredMediaDriver driver = ClusteredMediaDriver.launch(
-                        driver(driverDirectory, idle),
+                        AeronTuning.driver(driverDirectory, idle),
                         archive(driverDirectory, directory, port(basePort, member, 4), syncLevel, idle),
                         module(driverDirectory, directory, archive, syncLevel, idle)
                                 .clusterMemberId(member)
@@ -61,20 +63,11 @@ final class AeronMember {
                                 .archiveContext(archive.clone())
                                 .clusterDir(directory.resolve("cluster").toFile())
                                 .idleStrategySupplier(idle::newStrategy)
-                                .clusteredService(new Echo()))) {
+                                .clusteredService(new Acknowledge()))) {
             System.out.println("started " + driver.consensusModule().context().clusterMemberId() + " "
                     + service.context().serviceId());
             barrier.await();
         }
-    }
-
-    private static MediaDriver.Context driver(String driverDirectory, IdleMode idle) {
-        return new MediaDriver.Context()
-                .aeronDirectoryName(driverDirectory)
-                .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(idle.newStrategy())
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true);
     }
 
     private static Archive.Context archive(
@@ -83,6 +76,7 @@ final class AeronMember {
                 .aeronDirectoryName(driverDirectory)
                 .archiveDir(directory.resolve("archive").toFile())
                 .controlChannel("aeron:udp?endpoint=" + HOST + ":" + port)
+                .controlMtuLength(CONTROL_MTU_LENGTH)
                 .localControlChannel("aeron:ipc?term-length=64k")
                 .replicationChannel("aeron:udp?endpoint=" + HOST + ":0")
                 .recordingEventsEnabled(false)
@@ -100,6 +94,7 @@ final class AeronMember {
                 .archiveContext(archive.clone())
                 .ingressChannel("aeron:udp?term-length=4m")
                 .egressChannel("aeron:udp?term-length=4m")
+                .consensusChannel("aeron:udp?term-length=64k|mtu=" + CONTROL_MTU_LENGTH)
                 .logChannel("aeron:udp?term-length=16m")
                 .replicationChannel("aeron:udp?endpoint=" + HOST + ":0")
                 .idleStrategySupplier(idle::newStrategy)
@@ -131,8 +126,8 @@ final class AeronMember {
         return String.join(",", endpoints);
     }
 
-    /** Sends back what was committed. */
-    private static final class Echo implements ClusteredService {
+    /** Sends back the first eight bytes of what was committed: our answers do not carry the entry either. */
+    private static final class Acknowledge implements ClusteredService {
         private IdleStrategy idle;
 
         @Override
@@ -144,7 +139,7 @@ final class AeronMember {
         public void onSessionMessage(
                 ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
             idle.reset();
-            while (session != null && session.offer(buffer, offset, length) < 0 && !session.isClosing()) {
+            while (session != null && session.offer(buffer, offset, Long.BYTES) < 0 && !session.isClosing()) {
                 idle.idle();
             }
         }

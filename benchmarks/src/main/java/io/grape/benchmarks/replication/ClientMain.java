@@ -4,7 +4,6 @@ import io.grape.benchmarks.replication.LoadLoop.Cell;
 import io.grape.benchmarks.report.StolenTime;
 import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * The client process: connects, warms up, runs every cell of a {@link Load}, and prints a line for each.
  *
- * <p>Arguments: grape or the name of a peer, where the members are, a directory of its own, then the load.
+ * <p>Arguments: grape or the name of a peer, where the members are, then the load.
  */
 final class ClientMain {
     private static final int WARM_UP_WINDOW = 64;
@@ -20,7 +19,7 @@ final class ClientMain {
     private ClientMain() {}
 
     public static void main(String[] arguments) throws IOException {
-        Load load = Load.of(Arrays.asList(arguments).subList(3, arguments.length));
+        Load load = Load.of(Arrays.asList(arguments).subList(2, arguments.length));
         LoadLoop loop = new LoadLoop(IdleMode.of(load.idle()).newStrategy());
         try (LogClient client = connect(arguments, load, loop)) {
             run(load, loop, client, System.out::println);
@@ -59,7 +58,7 @@ final class ClientMain {
     private static LogClient connect(String[] arguments, Load load, LoadLoop loop) throws IOException {
         return switch (arguments[0]) {
             case GrapeContender.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), load.idle(), loop);
-            case AeronContender.NAME -> new AeronLogClient(arguments[1], load.idle(), Path.of(arguments[2]), loop);
+            case AeronContender.NAME -> new AeronLogClient(arguments[1], load.idle(), loop);
             case BareContender.NAME -> BareContender.Client.connect(arguments[1], loop);
             default -> client(RaftLibrary.named(arguments[0]).orElseThrow(), arguments[1], loop);
         };

@@ -24,7 +24,7 @@ final class GrapeContender implements Contender {
      *
      * @param groups that share the entries; 1 is one log, as the peers have, and 0 one for each node, as it is by default
      */
-    record Ours(String policy, String idle, int groups) implements Launch {
+    record Ours(String policy, String idle, int mtuLength, int groups) implements Launch {
         @Override
         public String name() {
             return "Grape, " + policy;
@@ -38,7 +38,7 @@ final class GrapeContender implements Contender {
         @Override
         public Contender start(Path directory) throws IOException {
             ClusterSpec spec = new ClusterSpec(
-                    ReplicationBenchmark.MEMBERS, directory, NodeProgram.of(ReplicationBenchmark.HEAP), policy);
+                    ReplicationBenchmark.MEMBERS, directory, NodeProgram.of(AeronTuning.jvmOptions(mtuLength)), policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  * @param seconds of each cell, after a warm-up before the first one
  * @param warmUpSeconds before the first cell
  * @param idle    backoff, yield or busy-spin, for members and client
+ * @param mtuLength bytes of the longest datagram of those that use Aeron
  */
 public record Load(
         List<Integer> sizes,
@@ -23,7 +24,8 @@ public record Load(
         List<Integer> shares,
         double seconds,
         double warmUpSeconds,
-        String idle) {
+        String idle,
+        int mtuLength) {
     /**
      * Copies the lists.
      *
@@ -61,7 +63,8 @@ public record Load(
                 text(shares),
                 Double.toString(seconds),
                 Double.toString(warmUpSeconds),
-                idle);
+                idle,
+                Integer.toString(mtuLength));
     }
 
     static Load of(List<String> arguments) {
@@ -72,7 +75,8 @@ public record Load(
                 numbers(arguments.get(3)),
                 Double.parseDouble(arguments.get(4)),
                 Double.parseDouble(arguments.get(5)),
-                arguments.get(6));
+                arguments.get(6),
+                Integer.parseInt(arguments.get(7)));
     }
 
     private static String text(List<Integer> numbers) {

@@ -75,7 +75,7 @@ public final class ReplicationBenchmark {
     public static Map<String, Report> run(
             Path directory, String policy, List<String> peers, int groups, Load load, int rounds) throws IOException {
         List<Contender.Launch> contenders = new ArrayList<>();
-        contenders.add(new GrapeContender.Ours(policy, load.idle(), groups));
+        contenders.add(new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups));
         boolean forces = policy.equals("force");
         for (String peer : peers) {
             contenders.add(peer(peer, forces, load, directory));
@@ -122,7 +122,7 @@ public final class ReplicationBenchmark {
 
     private static Contender.Launch peer(String name, boolean forces, Load load, Path directory) throws IOException {
         if (name.equals(AeronContender.NAME)) {
-            return new AeronContender.Theirs(forces ? 1 : 0, load.idle());
+            return new AeronContender.Theirs(forces ? 1 : 0, load.idle(), load.mtuLength());
         }
         if (name.equals(BareContender.NAME)) {
             return new BareContender.Yardstick(forces);
@@ -140,13 +140,10 @@ public final class ReplicationBenchmark {
     private void round(Contender.Launch launch, int round) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath().resolve(launch.kind() + "-" + round));
         try (Contender contender = launch.start(home)) {
-            List<String> arguments = new ArrayList<>(List.of(
-                    launch.kind(),
-                    contender.address(),
-                    home.resolve("client-driver").toString()));
+            List<String> arguments = new ArrayList<>(List.of(launch.kind(), contender.address()));
             arguments.addAll(load.arguments());
             Path log = home.resolve("client.log");
-            List<String> options = new ArrayList<>(HEAP);
+            List<String> options = new ArrayList<>(AeronTuning.jvmOptions(load.mtuLength()));
             options.addAll(launch.clientOptions());
             try (ChildJvm client =
                     ChildJvm.start(ClientMain.class.getName(), launch.clientClassPath(), options, log, arguments)) {
@@ -167,6 +164,10 @@ public final class ReplicationBenchmark {
                 .facts(machine)
                 .fact("members", MEMBERS + " processes and one client process, loopback")
                 .fact("idle strategy", load.idle() + ", of members and clients alike")
+                .fact(
+                        "datagrams",
+                        "up to " + load.mtuLength()
+                                + " B for ours and Aeron Cluster, with the same socket buffers and window")
                 .fact("rates", "open loop; latency counts from the intended time")
                 .fact("windows", "closed loop; that many entries in flight")
                 .fact(
@@ -177,7 +178,7 @@ public final class ReplicationBenchmark {
                 .fact(
                         "ours",
                         "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
-                .fact("Aeron Cluster", "a message of that many bytes, echoed by the clustered service")
+                .fact("Aeron Cluster", "a message of that many bytes, answered with 8 by the clustered service")
                 .fact(
                         "bare log",
                         "sockets, a write and its force, and no consensus: what the machine allows; its threads block")

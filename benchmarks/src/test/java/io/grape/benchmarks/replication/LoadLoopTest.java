@@ -165,7 +165,7 @@ class LoadLoopTest {
 
     @Test
     void aShareIsOfTheBestWindowOfItsOwnSize() {
-        Load load = new Load(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield");
+        Load load = new Load(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield", 1408);
         List<CellLine> cells = new ArrayList<>();
 
         ClientMain.run(load, loop, new Echo(0), line -> CellLine.parse(line).ifPresent(cells::add));
@@ -179,7 +179,7 @@ class LoadLoopTest {
 
     @Test
     void aLoadComesThroughItsArguments() {
-        Load load = new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield");
+        Load load = new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield", 1408);
 
         assertThat(Load.of(load.arguments())).isEqualTo(load);
         assertThat(load.totalSeconds()).isEqualTo(4);
