@@ -304,6 +304,11 @@ final class ChaosClient implements Runnable {
         stopped = true;
     }
 
+    /** Returns its connection, for any thread. */
+    GrapeClient connection() {
+        return client;
+    }
+
     HistoryRecorder history() {
         return history;
     }

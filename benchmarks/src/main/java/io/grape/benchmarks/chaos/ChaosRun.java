@@ -1,5 +1,6 @@
 package io.grape.benchmarks.chaos;
 
+import io.grape.benchmarks.chaos.network.Network;
 import io.grape.benchmarks.chaos.nodes.BrokenBuild;
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.chaos.nodes.Disks;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
@@ -69,6 +71,7 @@ public final class ChaosRun {
     private final ChaosClient.Shared shared;
     private final Conductor conductor;
     private final Schedule schedule;
+    private final Reunion reunion;
     private @Nullable PinnedReader pinned;
     private final long beginNs = System.nanoTime();
 
@@ -95,6 +98,11 @@ public final class ChaosRun {
         public Settings {
             faults = List.copyOf(faults);
         }
+
+        /** With an odd seed nodes must show each other a secret, and again on each new stream. */
+        boolean hasSecret() {
+            return seed % 2 != 0;
+        }
     }
 
     private ChaosRun(Settings settings, PrintWriter progress, ChaosCluster cluster) {
@@ -113,11 +121,12 @@ public final class ChaosRun {
                 collection,
                 shared,
                 RandomGeneratorFactory.of("L64X128MixRandom").create(~settings.seed()));
-        this.schedule = new Schedule(random, settings.faults());
+        this.schedule = new Schedule(random, settings.faults(), cluster.hasNetwork());
+        this.reunion = new Reunion(cluster, collection, shared);
     }
 
     /**
-     * Runs once.
+     * Runs once: in a {@link Network} if this process may make one, else on loopback.
      *
      * @param progress hears each fault as it happens
      * @throws IOException if processes or files fail in ways that were not asked for
@@ -126,8 +135,9 @@ public final class ChaosRun {
         Path directory = settings.directory().toAbsolutePath().resolve("chaos-" + settings.seed());
         Directories.remove(directory);
         BrokenBuild defect = settings.defect() == null ? null : BrokenBuild.of(settings.defect());
-        ChaosCluster.Build build =
-                new ChaosCluster.Build(ChaosCluster.SHORT_LIVED, SHORT_LOGS, settings.disks(), defect);
+        String configuration = SHORT_LOGS + (settings.hasSecret() ? secretIn(directory) : "");
+        ChaosCluster.Build build = new ChaosCluster.Build(
+                ChaosCluster.SHORT_LIVED, configuration, settings.disks(), Network.isOurs(), defect);
         ChaosResult result;
         try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), build)) {
             ChaosRun run = new ChaosRun(settings, progress, cluster);
@@ -143,10 +153,18 @@ public final class ChaosRun {
         return result;
     }
 
+    /** Returns the section of a node's configuration that names a new secret. */
+    private static String secretIn(Path directory) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory).resolve("secret"),
+                UUID.randomUUID().toString());
+        return "security:\n  cluster-secret-file: ../secret\n";
+    }
+
     private ChaosResult run() throws IOException {
         startClients();
         long endNs = System.nanoTime() + settings.duration().toNanos();
-        while (System.nanoTime() < endNs) {
+        while (System.nanoTime() < endNs && violations.isEmpty()) {
             play(schedule.next());
         }
         boolean isHealed = awaitHealed();
@@ -166,7 +184,12 @@ public final class ChaosRun {
                 clients.stream().mapToInt(client -> client.ledger().size()).sum(),
                 List.of(
                         "disks: " + settings.disks().meaning(),
-                        "nodes: " + logs.summary(),
+                        "network: "
+                                + (cluster.hasNetwork()
+                                        ? "a namespace for each node"
+                                        : "loopback; only Raft's messages are lost"),
+                        "outages: " + reunion.summary(),
+                        (settings.hasSecret() ? "nodes, with a secret: " : "nodes: ") + logs.summary(),
                         "history: " + report.toString().lines().findFirst().orElse("")),
                 violations);
     }
@@ -234,6 +257,10 @@ public final class ChaosRun {
         progress.flush();
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(episode.lastsMs()));
         cluster.heal();
+        if (episode.kind().breaksStreams()) {
+            reunion.await(clients.stream().map(ChaosClient::connection).toList())
+                    .ifPresent(violations::add);
+        }
         awaitWrite(System.nanoTime());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(episode.quietMs()));
     }

@@ -34,6 +34,7 @@ final class Conductor {
     private final Guest guest;
     private final LargePoints large;
     private final FigureEight figureEight;
+    private final Outages outages;
 
     Conductor(
             ChaosCluster cluster,
@@ -48,6 +49,7 @@ final class Conductor {
         this.guest = new Guest(cluster, client);
         this.large = new LargePoints(collection);
         this.figureEight = new FigureEight(cluster, client, large, shared);
+        this.outages = new Outages(cluster);
     }
 
     /** Returns the points that were written on the way and acknowledged; each has a payload. */
@@ -72,7 +74,7 @@ final class Conductor {
             case KILL_ALL -> "power of all nodes cut, " + cutPower(cluster.size(), victim, episode);
             case KILL_MAJORITY ->
                 "power of a majority cut, the others cut off, " + cutPower(cluster.size() / 2 + 1, victim, episode);
-            case PAUSE -> {
+            case PAUSE, LONG_PAUSE -> {
                 cluster.pause(victim);
                 yield "node " + victim + " paused";
             }
@@ -118,6 +120,14 @@ final class Conductor {
             case HAND_OFF -> handOff(episode);
             case FIGURE_8 -> figureEight.play(random);
             case MEMBERSHIP -> guest.next(episode.dies());
+            case PARTITION -> outages.partition(victim, episode);
+            case FIREWALL -> outages.firewall(victim, episode);
+            case NO_ROUTE -> outages.noRoute(victim, episode);
+            case BAD_LINK -> {
+                String did = outages.badLink(victim, episode);
+                writeLargePoints();
+                yield did;
+            }
         };
     }
 
@@ -159,10 +169,7 @@ final class Conductor {
     /** Files take their blocks ahead of need, and the small points of the clients might never ask for another. */
     private String fillDisk(int victim, Episode episode) throws IOException {
         cluster.fillDisk(victim);
-        List<Integer> shards = List.copyOf(shared.keptShards());
-        for (int i = 0; i < LARGE_POINTS; i++) {
-            var _ = large.write(client, shared.newPoint(shards.get(i % shards.size())));
-        }
+        writeLargePoints();
         if (!episode.dies()) {
             return "disk of node " + victim + " full";
         }
@@ -171,7 +178,17 @@ final class Conductor {
         return "disk of node " + victim + " full, and the node started again on it";
     }
 
-    private void noise() {
+    private void writeLargePoints() {
+        List<Integer> shards = List.copyOf(shared.keptShards());
+        for (int i = 0; i < LARGE_POINTS; i++) {
+            var _ = large.write(client, shared.newPoint(shards.get(i % shards.size())));
+        }
+    }
+
+    private void noise() throws IOException {
+        if (cluster.hasNetwork()) {
+            outages.noise();
+        }
         for (int node : cluster.processes().nodeIds()) {
             cluster.faults(node).network(50, 50, 100, 20_000);
         }

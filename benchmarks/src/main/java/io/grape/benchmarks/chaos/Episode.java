@@ -34,7 +34,13 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
         /** The order of elections of figure 8 of the Raft paper; see {@link FigureEight}. */
         FIGURE_8(1, 1_500),
         /** A node more joins; the next time it is told to go, and then it goes. What that takes goes on while other things go wrong. */
-        MEMBERSHIP(3, 1_000);
+        MEMBERSHIP(3, 1_000),
+        /** So long that the others give up its streams. */
+        LONG_PAUSE(1, BEYOND_TIMEOUTS_MS),
+        PARTITION(1, 0),
+        FIREWALL(1, 0),
+        NO_ROUTE(1, 0),
+        BAD_LINK(1, 0);
 
         private final int weight;
         private final int leastMs;
@@ -48,18 +54,44 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
         int weight() {
             return weight;
         }
+
+        /** Returns whether it is one of the {@link Outages}, which loopback does not have. */
+        boolean needsNetwork() {
+            return this == PARTITION || this == FIREWALL || this == NO_ROUTE || this == BAD_LINK;
+        }
+
+        /** Returns whether it may end streams between processes that live on. */
+        boolean breaksStreams() {
+            return needsNetwork() || this == LONG_PAUSE;
+        }
     }
 
     private static final int SHORTEST_MS = 300;
     private static final int LONGEST_MS = 2_500;
     private static final int QUIET_MS = 1_500;
 
+    /** Aeron's sender gives a stream up after 5 s of silence, and its receiver after 10. */
+    private static final int BEYOND_TIMEOUTS_MS = 12_000;
+
+    private static final int LONGEST_OUTAGE_MS = 2 * BEYOND_TIMEOUTS_MS;
+
     static Episode draw(Kind kind, RandomGenerator random) {
         boolean onLeader = random.nextInt(3) > 0;
         int draw = random.nextInt(1 << 20);
-        int lastsMs = Math.max(kind.leastMs, random.nextInt(SHORTEST_MS, LONGEST_MS));
+        int longestMs = kind.breaksStreams() ? LONGEST_OUTAGE_MS : LONGEST_MS;
+        int lastsMs = Math.max(kind.leastMs, random.nextInt(SHORTEST_MS, longestMs));
         int quietMs = random.nextInt(QUIET_MS / 3, QUIET_MS);
         return new Episode(kind, onLeader, draw, lastsMs, quietMs, random.nextInt(3) == 0);
+    }
+
+    /** Returns which of the forms of a fault it takes, from 0. */
+    int oneOf(int forms) {
+        return (draw >> 3) % forms;
+    }
+
+    /** Returns whether a fault of the network lies between a node and the clients too. */
+    boolean hitsClients() {
+        return (draw & 4) == 0;
     }
 
     /** Returns whether a process is killed besides, where the fault leaves that open. */

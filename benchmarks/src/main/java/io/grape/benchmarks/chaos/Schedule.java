@@ -11,20 +11,30 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * Which episodes come, drawn from a seed: in each round every kind as often as it weighs, in an order of chance, so that no run of a minute or
- * two goes without one.
+ * Which episodes come, drawn from a seed: in each round every kind as often as it weighs, in an order of chance, so that no run of some
+ * minutes goes without one.
  */
 final class Schedule {
     private final RandomGenerator random;
     private final List<Kind> round = new ArrayList<>();
     private final Deque<Kind> left = new ArrayDeque<>();
 
-    /** @param only these kinds, by name; all if there are none */
-    Schedule(RandomGenerator random, List<String> only) {
+    /**
+     * @param only       these kinds, by name; all that can be had if there are none
+     * @param hasNetwork whether the nodes have hosts of their own
+     * @throws IllegalArgumentException if a kind is unknown or cannot be had
+     */
+    Schedule(RandomGenerator random, List<String> only, boolean hasNetwork) {
         this.random = random;
         List<Kind> kinds = only.isEmpty()
-                ? Arrays.asList(Kind.values())
+                ? Arrays.stream(Kind.values())
+                        .filter(kind -> hasNetwork || !kind.needsNetwork())
+                        .toList()
                 : only.stream().map(Schedule::kind).toList();
+        if (!hasNetwork && kinds.stream().anyMatch(Kind::needsNetwork)) {
+            throw new IllegalArgumentException(
+                    "on loopback there are no faults of the network; bin/own-network says what this machine lacks");
+        }
         kinds.forEach(kind -> round.addAll(Collections.nCopies(kind.weight(), kind)));
     }
 

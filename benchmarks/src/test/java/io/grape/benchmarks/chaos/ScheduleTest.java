@@ -7,13 +7,16 @@ import io.grape.benchmarks.chaos.Episode.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
     private static List<Episode> episodes(long seed, int count, String... only) {
         Schedule schedule =
-                new Schedule(RandomGeneratorFactory.of("L64X128MixRandom").create(seed), List.of(only));
+                new Schedule(RandomGeneratorFactory.of("L64X128MixRandom").create(seed), List.of(only), true);
         List<Episode> episodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             episodes.add(schedule.next());
@@ -38,6 +41,16 @@ class ScheduleTest {
     void theSameSeedDrawsTheSameScheduleAndAnotherOneAnother() {
         assertThat(episodes(3, 40)).isEqualTo(episodes(3, 40));
         assertThat(episodes(3, 40)).isNotEqualTo(episodes(4, 40));
+    }
+
+    @Test
+    void onLoopbackFaultsOfTheNetworkAreLeftOutAndRefusedByName() {
+        RandomGenerator random = new SplittableRandom(6);
+
+        assertThat(Stream.generate(new Schedule(random, List.of(), false)::next).limit(100))
+                .noneMatch(episode -> episode.kind().needsNetwork());
+        assertThatThrownBy(() -> new Schedule(random, List.of("partition"), false))
+                .hasMessageContaining("loopback");
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.grape.benchmarks.chaos.nodes;
 
+import io.grape.benchmarks.chaos.network.Network;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.node.demo.cluster.ClusterSpec;
+import io.grape.node.demo.cluster.Hosts;
 import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
-/** Node processes on loopback that can be hurt. One thread. */
+/** Node processes that can be hurt. One thread. */
 public final class ChaosCluster implements AutoCloseable {
     /** Of many short lives on a busy machine: a small heap, and no more compiling than pays. */
     public static final List<String> SHORT_LIVED =
@@ -30,6 +33,7 @@ public final class ChaosCluster implements AutoCloseable {
     private final int founders;
     private final Path directory;
     private final List<NodeFaults> faults = new ArrayList<>();
+    private final @Nullable Network network;
     private final Disks kind;
     private final List<Disk> disks = new ArrayList<>();
     private final Set<Integer> paused = new HashSet<>();
@@ -40,20 +44,23 @@ public final class ChaosCluster implements AutoCloseable {
      * @param jvmOptions    of each process
      * @param configuration sections of YAML that are added to that of each
      * @param disks         under their data
+     * @param hasNetwork    whether each has a host in a {@link Network}; else they are on loopback
      * @param defect        that they have, or null
      */
     public record Build(
             List<String> jvmOptions,
             String configuration,
             Disks disks,
+            boolean hasNetwork,
             @Nullable BrokenBuild defect) {
         /** Returns nodes as they are shipped. */
         public static Build shipped(List<String> jvmOptions) {
-            return new Build(jvmOptions, "", Disks.SHARED, null);
+            return new Build(jvmOptions, "", Disks.SHARED, false, null);
         }
     }
 
-    private ChaosCluster(LocalCluster cluster, Path directory, Disks kind) {
+    private ChaosCluster(LocalCluster cluster, Path directory, Disks kind, @Nullable Network network) {
+        this.network = network;
         this.cluster = cluster;
         this.founders = cluster.size();
         this.directory = directory;
@@ -70,9 +77,12 @@ public final class ChaosCluster implements AutoCloseable {
         if (build.defect() != null) {
             options.add("-D" + ChaosNode.DEFECT + "=" + build.defect().commandName());
         }
+        Network network = build.hasNetwork() ? Network.create() : null;
         LocalCluster cluster = LocalCluster.create(
-                new ClusterSpec(nodes, directory, ChaosNode.class.getName(), "force", options), false);
-        ChaosCluster chaos = new ChaosCluster(cluster, directory, build.disks());
+                new ClusterSpec(nodes, directory, ChaosNode.class.getName(), "force", options),
+                network == null ? Hosts.LOOPBACK : network,
+                false);
+        ChaosCluster chaos = new ChaosCluster(cluster, directory, build.disks(), network);
         try {
             for (int node = 1; node <= nodes; node++) {
                 Files.writeString(
@@ -90,6 +100,9 @@ public final class ChaosCluster implements AutoCloseable {
     private void equip(int node) throws IOException {
         faults.add(NodeFaults.open(home(node)));
         disks.add(kind.at(cluster.dataDirectory(node), faults(node)));
+        if (network != null) {
+            network.add(node);
+        }
     }
 
     private Disk disk(int node) {
@@ -119,6 +132,16 @@ public final class ChaosCluster implements AutoCloseable {
     /** Returns the number of nodes that formed the cluster, which are the first ones; guests come and go. */
     public int size() {
         return founders;
+    }
+
+    /** Returns whether the nodes have hosts of their own. */
+    public boolean hasNetwork() {
+        return network != null;
+    }
+
+    /** Returns what lies between the nodes, if they {@link #hasNetwork have that}. */
+    public Network network() {
+        return Objects.requireNonNull(network, "the nodes are on loopback");
     }
 
     /** Returns what goes wrong in a node. */
@@ -224,6 +247,9 @@ public final class ChaosCluster implements AutoCloseable {
             resume(node);
         }
         faults.forEach(NodeFaults::heal);
+        if (network != null) {
+            network.heal();
+        }
         for (int node : cluster.nodeIds()) {
             healDisk(node);
             start(node);
@@ -245,5 +271,6 @@ public final class ChaosCluster implements AutoCloseable {
         }
         cluster.close();
         CloseHelper.closeAll(disks);
+        CloseHelper.close(network);
     }
 }

@@ -16,17 +16,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Node processes on loopback, numbered from 1, each with its own directory, configuration, data and log.
+ * Node processes on this machine, numbered from 1, each with its own directory, configuration, data and log.
  *
  * <p>Whatever ends this process also ends them: {@link #close}, a shutdown hook for Ctrl-C, and for SIGKILL each node
  * itself, which is told to stop with its parent. {@link #leaveRunning} lifts this for good. One thread; {@link #close} may
  * also be called by a shutdown hook.
  */
 public final class LocalCluster implements AutoCloseable {
-    private static final String LOOPBACK = "127.0.0.1";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ClusterSpec spec;
+    private final Hosts hosts;
     private final List<Integer> ports;
     private final boolean keepable;
     private final ProcessorDeal deal;
@@ -35,7 +35,8 @@ public final class LocalCluster implements AutoCloseable {
     private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
     private boolean left;
 
-    private LocalCluster(ClusterSpec spec, List<Integer> ports, boolean keepable) {
+    private LocalCluster(ClusterSpec spec, Hosts hosts, List<Integer> ports, boolean keepable) {
+        this.hosts = hosts;
         this.spec = spec;
         this.ports = new CopyOnWriteArrayList<>(ports);
         this.keepable = keepable;
@@ -43,13 +44,18 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Chooses ports and writes the configuration of each node; starts nothing.
+     * Chooses ports on loopback and writes the configuration of each node; starts nothing.
      *
      * @param keepable {@link #leaveRunning} may be called; the nodes are not told to stop with this process
      * @throws IOException if the directory cannot be written or no port is free
      */
     public static LocalCluster create(ClusterSpec spec, boolean keepable) throws IOException {
-        LocalCluster cluster = new LocalCluster(spec, FreePorts.find(spec.nodes()), keepable);
+        return create(spec, Hosts.LOOPBACK, keepable);
+    }
+
+    /** As the other one, on any hosts. */
+    public static LocalCluster create(ClusterSpec spec, Hosts hosts, boolean keepable) throws IOException {
+        LocalCluster cluster = new LocalCluster(spec, hosts, FreePorts.find(spec.nodes()), keepable);
         for (int nodeId = 1; nodeId <= spec.nodes(); nodeId++) {
             cluster.processes.add(cluster.prepare(nodeId));
         }
@@ -58,7 +64,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private NodeProcess prepare(int nodeId) throws IOException {
         Path directory = Files.createDirectories(spec.directory().resolve("node-" + nodeId));
-        List<String> command = new ArrayList<>(spec.program());
+        List<String> command = new ArrayList<>(hosts.command(nodeId, spec.program()));
         command.addAll(List.of(
                 "serve", "--config", NodeProcess.configuration(directory).toString()));
         if (!keepable) {
@@ -136,7 +142,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns where a node listens, as host:port. */
     public String endpoint(int nodeId) {
-        return LOOPBACK + ":" + ports.get(nodeId - 1);
+        return hosts.address(nodeId) + ":" + ports.get(nodeId - 1);
     }
 
     /** Returns where the nodes of the cluster listen, by ascending id. */

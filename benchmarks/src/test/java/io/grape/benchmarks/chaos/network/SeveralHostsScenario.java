@@ -1,0 +1,114 @@
+package io.grape.benchmarks.chaos.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.benchmarks.process.Program;
+import io.grape.client.ClientConfig;
+import io.grape.client.GrapeClient;
+import io.grape.node.EmbeddedGrape;
+import io.grape.node.cli.GrapeCli;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.node.demo.ClusterWatch;
+import io.grape.node.demo.cluster.Await;
+import io.grape.node.demo.cluster.ClusterSpec;
+import io.grape.node.demo.cluster.Hosts;
+import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.node.demo.cluster.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What loopback hides, and that faults of the network do happen. Skipped where {@code bin/own-network} is refused. */
+class SeveralHostsScenario {
+    private static final String OWN_NETWORK = "../bin/own-network";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final int REMOTE = 1;
+    private static final List<Integer> HERE = List.of(Network.CLIENTS);
+
+    @Test
+    void theNetworkOfTheMachineIsLeftAlone() {
+        assertThatIOException().isThrownBy(Network::create).withMessageContaining("bin/own-network");
+    }
+
+    @Test
+    void clientsReachANodeOnAnotherHostAndAgainAfterEachOutage(@TempDir Path directory) throws IOException {
+        try {
+            Program.run(OWN_NETWORK);
+        } catch (IOException refused) {
+            abort(refused.getMessage());
+        }
+        List<String> command = new ArrayList<>(List.of(OWN_NETWORK));
+        command.addAll(JavaCommand.of(SeveralHostsScenario.class.getName(), ChaosCluster.SHORT_LIVED));
+        command.add(directory.toString());
+
+        Program.run(command.toArray(String[]::new));
+
+        assertThat(Files.readAllLines(directory.resolve("node-1/node.log")))
+                .filteredOn(line -> line.contains("failed to send"))
+                .as("lines about an interface that is down")
+                .hasSizeBetween(1, 30);
+    }
+
+    /** In a network of its own: node 1 on another host, and node 2 inside this process. */
+    public static void main(String[] arguments) throws IOException {
+        Path directory = Path.of(arguments[0]);
+        ClusterSpec spec = new ClusterSpec(2, directory, GrapeCli.class.getName(), "none", ChaosCluster.SHORT_LIVED);
+        try (Network network = Network.create();
+                LocalCluster cluster = LocalCluster.create(spec, new OneRemote(network), false)) {
+            network.add(REMOTE);
+            cluster.start(REMOTE);
+            try (EmbeddedGrape embedded = EmbeddedGrape.start(
+                            NodeConfigFile.load(directory.resolve("node-2/node.yaml"), Map.of()),
+                            own -> own.connectTimeout(PATIENCE));
+                    GrapeClient client = GrapeClient.connect(ClientConfig.builder()
+                            .endpoint(cluster.endpoint(REMOTE))
+                            .connectTimeout(PATIENCE)
+                            .build())) {
+                awaitAnswer(new ClusterWatch(cluster, embedded.client()));
+                ClusterWatch watch = new ClusterWatch(cluster, client);
+                network.filter(List.of(REMOTE), HERE, Fate.LOST);
+                isSilentUntilHealed(network, watch);
+                network.filter(HERE, List.of(REMOTE), Fate.PROHIBITED);
+                isSilentUntilHealed(network, watch);
+                network.withdrawRoute(HERE, REMOTE);
+                isSilentUntilHealed(network, watch);
+                network.takeDown(REMOTE);
+                isSilentUntilHealed(network, watch);
+            }
+        }
+    }
+
+    private static void isSilentUntilHealed(Network network, ClusterWatch watch) throws IOException {
+        assertThat(watch.status(REMOTE)).isEmpty();
+        network.heal();
+        awaitAnswer(watch);
+    }
+
+    private static void awaitAnswer(ClusterWatch watch) {
+        Await.until(
+                "an answer from the other host",
+                PATIENCE,
+                () -> watch.status(REMOTE).isPresent());
+    }
+
+    private record OneRemote(Network network) implements Hosts {
+        @Override
+        public String address(int nodeId) {
+            return network.address(nodeId == REMOTE ? REMOTE : Network.CLIENTS);
+        }
+
+        @Override
+        public List<String> command(int nodeId, List<String> program) {
+            return network.command(REMOTE, program);
+        }
+    }
+}
