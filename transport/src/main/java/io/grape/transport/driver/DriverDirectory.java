@@ -237,6 +237,10 @@ final class DriverDirectory {
         } catch (AeronException neverStarted) {
             LOG.debug("{} was left by a driver that had not started", directory, neverStarted);
             return true;
+        } catch (Exception unreadable) {
+            // Whoever starts beside us may be removing it. Agrona throws IOException without declaring it.
+            LOG.info("{} is left as it is: {}", directory, unreadable.toString());
+            return false;
         }
     }
 }

@@ -53,6 +53,19 @@ class DriverDirectoryTest {
         assertThat(unnamed).exists();
     }
 
+    /** Chaos, seed 3003: another node removed the file between the look and the opening. One that is a folder fails there every time. */
+    @Test
+    void aLeftOverThatCannotBeReadKeepsNobodyFromStarting() throws IOException {
+        long deadProcess = endedProcess();
+        Path unreadable = shared.resolve(DriverDirectory.nodeName("me", 1, "a:1", deadProcess));
+        Files.createDirectories(unreadable.resolve("cnc.dat/inside"));
+        Files.createDirectory(shared.resolve(DriverDirectory.nodeName("me", 2, "a:2", deadProcess)));
+
+        assertThat(DriverDirectory.removeLeftOvers(shared, "me")).isOne();
+
+        assertThat(unreadable).exists();
+    }
+
     @Test
     void whatLiesAtANodesOwnEndpointIsRemovedWhoeverLeftIt() throws IOException {
         long alive = ProcessHandle.current().pid();
