@@ -1,5 +1,7 @@
 package io.grape.transport;
 
+import io.aeron.Subscription;
+import io.grape.transport.driver.DriverHandle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,16 @@ public final class Polling {
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
+    }
+
+    /** Subscribes at a port that the system chooses, and drives the driver until that is known. */
+    public static Subscription listening(DriverHandle driver, int streamId) {
+        Subscription in = driver.aeron().addSubscription(Channels.listen("localhost:0"), streamId);
+        until("a port", () -> {
+            driver.doWork();
+            return in.resolvedEndpoint() != null;
+        });
+        return in;
     }
 
     /** Returns "localhost:port" of a port that was free a moment ago. */

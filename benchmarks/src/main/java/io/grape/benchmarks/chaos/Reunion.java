@@ -3,6 +3,7 @@ package io.grape.benchmarks.chaos;
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
+import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.Position;
@@ -65,9 +66,12 @@ final class Reunion {
             Position written = client.upsert(collection, batch).position();
             for (int node = 1; node <= cluster.size(); node++) {
                 step = "read its write from node " + node;
-                client.node(node)
+                GetResult read = client.node(node)
                         .getAsync(collection, new long[] {point.getKey()}, false, Consistency.atLeast(List.of(written)))
                         .join();
+                if (read.presentCount() == 0) {
+                    return Optional.of("does not find its write on node " + node);
+                }
             }
             return Optional.empty();
         } catch (GrapeException | CompletionException failed) {

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,23 +17,24 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosScenario {
     private static final long SEED = 2;
 
+    /** One outage would take all of the time. */
+    private static final List<String> FAULTS = Arrays.stream(Episode.Kind.values())
+            .filter(kind -> !kind.breaksStreams())
+            .map(Enum::name)
+            .toList();
+
     @Test
     void nothingAcknowledgedIsLostAndEveryHistoryIsLinearizable(@TempDir Path directory) throws IOException {
         StringWriter told = new StringWriter();
 
         ChaosResult result = ChaosRun.run(
                 new ChaosRun.Settings(
-                        SEED,
-                        3,
-                        Duration.ofSeconds(12),
-                        directory,
-                        Disks.bestIn(directory, told::write),
-                        null,
-                        List.of()),
+                        SEED, 3, Duration.ofSeconds(12), directory, Disks.bestIn(directory, told::write), null, FAULTS),
                 new PrintWriter(told));
 
         assertThat(result.violations())
-                .as("again with: ./grape chaos --seed " + SEED + " --minutes 0.2\n" + told)
+                .as("again with: GRAPE_NETWORK=loopback ./grape chaos --seed " + SEED + " --minutes 0.2 --faults "
+                        + String.join(",", FAULTS) + "\n" + told)
                 .isEmpty();
         assertThat(result.did()).isNotEmpty();
         assertThat(result.answered()).isPositive();

@@ -196,7 +196,7 @@ public final class DriverHandle implements AutoCloseable {
                 // To touch the 3,000 pages of a client's streams when it comes would hold up everybody else for 30 ms.
                 .termBufferSparseFile(true)
                 .threadingMode(threadingMode(config.threads()))
-                .sharedIdleStrategy(waits.idle())
+                .sharedIdleStrategy(sockets == null ? waits.idle() : sockets.endingTurns(waits.idle()))
                 .conductorIdleStrategy(IdleMode.BACKOFF.newStrategy())
                 .asyncExecutorIdleStrategy(waits.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
@@ -208,7 +208,7 @@ public final class DriverHandle implements AutoCloseable {
         if (sockets == null) {
             ports.watch(context);
         } else {
-            sockets.watch(context.sharedIdleStrategy(sockets.endingTurns(waits.idle())), ports);
+            sockets.watch(context, ports);
         }
         try {
             return MediaDriver.launch(context);

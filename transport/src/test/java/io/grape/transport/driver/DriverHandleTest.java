@@ -8,6 +8,7 @@ import io.aeron.Subscription;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.transport.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,10 +46,7 @@ class DriverHandleTest {
         DriverConfig config = DriverConfig.embedded().withDirectory(directory).withThreads(DriverThreads.POLLER);
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         try (DriverHandle own = DriverHandle.forClient(config, 1)) {
-            Subscription in = own.aeron().addSubscription("aeron:udp?endpoint=localhost:0", 7);
-            while (in.resolvedEndpoint() == null) {
-                own.doWork();
-            }
+            Subscription in = Polling.listening(own, 7);
             ExclusivePublication out =
                     own.aeron().addExclusivePublication("aeron:udp?endpoint=" + in.resolvedEndpoint(), 7);
             UnsafeBuffer message = new UnsafeBuffer(new byte[] {42});

@@ -6,6 +6,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.grape.transport.Polling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -102,10 +103,7 @@ class SocketWaitTest {
     void messagesOfManyDatagramsArriveAsTheyWereWithoutBeingSentAgain(DriverThreads threads) {
         DriverConfig config = DriverConfig.embedded().withThreads(threads).withDirectory(folder.resolve("driver"));
         try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
-            Subscription in = driver.aeron().addSubscription("aeron:udp?endpoint=localhost:0", 7);
-            while (in.resolvedEndpoint() == null) {
-                driver.doWork();
-            }
+            Subscription in = Polling.listening(driver, 7);
             ExclusivePublication out =
                     driver.aeron().addExclusivePublication("aeron:udp?mtu=1408|endpoint=" + in.resolvedEndpoint(), 7);
             List<byte[]> heard = new ArrayList<>();
@@ -118,11 +116,16 @@ class SocketWaitTest {
             for (int i = 0; i < 1_500; i++) {
                 byte[] message = new byte[random.nextInt(1, 20_000)];
                 random.nextBytes(message);
-                for (boolean isSent = false; heard.isEmpty(); driver.idle().wake()) {
-                    isSent = isSent || (in.isConnected() && out.offer(new UnsafeBuffer(message)) > 0);
+                Polling.until("room for a message", () -> {
+                    driver.doWork();
+                    return in.isConnected() && out.offer(new UnsafeBuffer(message)) > 0;
+                });
+                driver.idle().wake();
+                Polling.until("the message", () -> {
                     driver.doWork();
                     in.poll(hearing, 100);
-                }
+                    return !heard.isEmpty();
+                });
                 assertThat(Arrays.mismatch(heard.removeLast(), message)).isEqualTo(-1);
             }
 
@@ -136,10 +139,7 @@ class SocketWaitTest {
         DriverConfig config = DriverConfig.embedded().withThreads(DriverThreads.POLLER);
         try (DriverHandle receiver = DriverHandle.forClient(config.withDirectory(folder.resolve("in")), 1);
                 DriverHandle sender = DriverHandle.forClient(config.withDirectory(folder.resolve("out")), 2)) {
-            Subscription in = receiver.aeron().addSubscription("aeron:udp?endpoint=localhost:0", 7);
-            while (in.resolvedEndpoint() == null) {
-                receiver.doWork();
-            }
+            Subscription in = Polling.listening(receiver, 7);
             ExclusivePublication out =
                     sender.aeron().addExclusivePublication("aeron:udp?endpoint=" + in.resolvedEndpoint(), 7);
             while (!in.isConnected() || !out.isConnected()) {

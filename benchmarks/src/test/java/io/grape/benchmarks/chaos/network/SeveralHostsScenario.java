@@ -75,6 +75,7 @@ class SeveralHostsScenario {
                             .build())) {
                 awaitAnswer(new ClusterWatch(cluster, embedded.client()));
                 ClusterWatch watch = new ClusterWatch(cluster, client);
+                awaitAnswer(watch);
                 network.filter(List.of(REMOTE), HERE, Fate.LOST);
                 isSilentUntilHealed(network, watch);
                 network.filter(HERE, List.of(REMOTE), Fate.PROHIBITED);
