@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.agrona.BufferUtil;
 import org.agrona.IoUtil;
@@ -219,6 +220,11 @@ final class DriverDirectory {
     }
 
     private static boolean isLeftOver(Path directory) {
+        return isLeftOver(directory, line -> LOG.trace("{}", line));
+    }
+
+    /** @param steps hears what Aeron finds, as it looks */
+    static boolean isLeftOver(Path directory, Consumer<String> steps) {
         String name = directory.getFileName().toString();
         long processId;
         try {
@@ -233,13 +239,12 @@ final class DriverDirectory {
         // Another container may share the folder but not the process ids: the driver's heartbeat decides.
         File file = directory.toFile();
         try {
-            return !CommonContext.isDriverActive(file, DRIVER_TIMEOUT_MS, line -> LOG.trace("{}", line));
+            return !CommonContext.isDriverActive(file, DRIVER_TIMEOUT_MS, steps);
         } catch (AeronException neverStarted) {
             LOG.debug("{} was left by a driver that had not started", directory, neverStarted);
             return true;
-        } catch (Exception unreadable) {
-            // Whoever starts beside us may be removing it. Agrona throws IOException without declaring it.
-            LOG.info("{} is left as it is: {}", directory, unreadable.toString());
+        } catch (IllegalStateException vanished) {
+            LOG.debug("{} is being removed by a process that starts beside this one", directory, vanished);
             return false;
         }
     }

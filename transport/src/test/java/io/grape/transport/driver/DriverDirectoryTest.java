@@ -53,17 +53,15 @@ class DriverDirectoryTest {
         assertThat(unnamed).exists();
     }
 
-    /** Chaos, seed 3003: another node removed the file between the look and the opening. One that is a folder fails there every time. */
+    /** Chaos, seed 3003. Aeron says that the file is there just before it opens it. */
     @Test
-    void aLeftOverThatCannotBeReadKeepsNobodyFromStarting() throws IOException {
-        long deadProcess = endedProcess();
-        Path unreadable = shared.resolve(DriverDirectory.nodeName("me", 1, "a:1", deadProcess));
-        Files.createDirectories(unreadable.resolve("cnc.dat/inside"));
-        Files.createDirectory(shared.resolve(DriverDirectory.nodeName("me", 2, "a:2", deadProcess)));
+    void aLeftOverThatAnotherProcessRemovesMeanwhileIsLeftToIt() throws IOException {
+        Path dead = Files.createDirectory(shared.resolve(DriverDirectory.nodeName("me", 1, "a:1", endedProcess())));
+        Path cnc = Files.write(dead.resolve("cnc.dat"), new byte[4096]);
 
-        assertThat(DriverDirectory.removeLeftOvers(shared, "me")).isOne();
+        assertThat(DriverDirectory.isLeftOver(dead, _ -> cnc.toFile().delete())).isFalse();
 
-        assertThat(unreadable).exists();
+        assertThat(cnc).doesNotExist();
     }
 
     @Test
