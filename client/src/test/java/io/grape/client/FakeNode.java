@@ -57,6 +57,8 @@ final class FakeNode implements AutoCloseable {
 
     private record Outgoing(EgressPublisher egress, byte[] frame) {}
 
+    private static final long PING_CORRELATION_ID = -2;
+
     private final int nodeId;
     private final Shared shared;
     private final NodeTransport transport;
@@ -173,20 +175,29 @@ final class FakeNode implements AutoCloseable {
             long held = new RouteQueryDecoder()
                     .wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder())
                     .heldEpoch();
-            ShardTable table = shared.table;
-            reply(
-                    request,
-                    ReplyFrames.routes(
-                            request.sessionId(),
-                            request.correlationId(),
-                            held,
-                            shared.leader,
-                            shared.term,
-                            table == null ? FirstTable.of(16, shared.groups, List.of(1, 2, 3)) : table));
+            routes(request, request.correlationId(), held);
             return;
         }
         shared.requests.add(request);
         shared.script.onRequest(this, request);
+    }
+
+    /** Sends the table to the session of a request, as if one of its pings had asked just before. */
+    void tellTable(Request request) {
+        routes(request, PING_CORRELATION_ID, -1);
+    }
+
+    private void routes(Request request, long correlationId, long heldEpoch) {
+        ShardTable table = shared.table;
+        reply(
+                request,
+                ReplyFrames.routes(
+                        request.sessionId(),
+                        correlationId,
+                        heldEpoch,
+                        shared.leader,
+                        shared.term,
+                        table == null ? FirstTable.of(16, shared.groups, List.of(1, 2, 3)) : table));
     }
 
     void reply(Request request, byte[] frame) {

@@ -67,6 +67,13 @@ class MovedShardsScenario extends ClientFixture {
         }
     }
 
+    /** For tests that count writes: one that was refused is rightly sent again if the table takes more than 10 ms. */
+    private void afterTheMoveWithTheTableFirst(FakeNode node, Request request) {
+        cluster.table = AFTER;
+        node.tellTable(request);
+        afterTheMove(node, request);
+    }
+
     private static List<Long> ids(Request request) {
         List<Long> ids = new ArrayList<>();
         MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -94,7 +101,7 @@ class MovedShardsScenario extends ClientFixture {
 
     @Test
     void aBatchWhosePointsPartIsWrittenInPartsUnderSequencesOfTheirOwn() {
-        cluster.script = this::afterTheMove;
+        cluster.script = this::afterTheMoveWithTheTableFirst;
         try (GrapeClient client = connect(BEFORE)) {
             PointBatch batch = new PointBatch(2)
                     .add(STAYS, new float[] {1, 2}, new byte[] {1})
@@ -150,7 +157,7 @@ class MovedShardsScenario extends ClientFixture {
 
     @Test
     void aDeleteWhosePointsPartIsWrittenInParts() {
-        cluster.script = this::afterTheMove;
+        cluster.script = this::afterTheMoveWithTheTableFirst;
         try (GrapeClient client = connect(BEFORE)) {
             assertThat(client.delete(WORDS, STAYS, MOVES).changed()).isEqualTo(2);
             assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 2L, 3L);
