@@ -205,6 +205,7 @@ public final class DriverHandle implements AutoCloseable {
                 .clientLivenessTimeoutNs(EMBEDDED_LIVENESS_NS)
                 .publicationUnblockTimeoutNs(EMBEDDED_UNBLOCK_NS)
                 .errorHandler(errorHandler());
+        PacedRetransmits.installIn(context);
         if (sockets == null) {
             ports.watch(context);
         } else {
