@@ -194,7 +194,6 @@ final class RaftPublisher {
                 .incarnation(state.config.incarnation())
                 .diskId(state.config.diskId())
                 .term(state.term)
-                .requestId(peer.sentChunk(nowNs))
                 .readId(state.reads.currentRound())
                 .snapshotIndex(peer.snapshotIndex())
                 .snapshotTerm(state.snapshots.term())
@@ -208,6 +207,7 @@ final class RaftPublisher {
                 list.target(),
                 position + InstallSnapshotEncoder.chunkHeaderLength(),
                 maxChunk);
+        installSnapshot.requestId(peer.sentChunk(bytes, nowNs));
         list.target().putInt(position, bytes, ByteOrder.LITTLE_ENDIAN);
         commit(list, offset, peer.nodeId(), position + InstallSnapshotEncoder.chunkHeaderLength() + bytes - offset);
     }

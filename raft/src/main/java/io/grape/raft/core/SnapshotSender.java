@@ -11,6 +11,9 @@ import io.grape.raft.core.progress.Progress;
  * <p>Paper, section 7 and figure 13. Thread: the group's pipeline. The first chunk asks how far the peer is, so that a
  * stream goes on where a lost connection or a restart cut it. If a newer snapshot takes the place of the one being
  * streamed, the stream begins again; {@link RaftGroup#streamedSnapshotIndex} lets the owner avoid that.
+ *
+ * <p>Bytes go again only when the peer has said, after they were sent, that it lacks them. If a late chunk were repeated and each answer brought
+ * another, every copy would live on to the end of the stream: the Sorcerer's Apprentice (RFC 1123, section 4.2.3.1).
  */
 final class SnapshotSender {
     private final RaftState state;
@@ -26,7 +29,7 @@ final class SnapshotSender {
         stream(peer, false, nowNs, out);
     }
 
-    /** Sends the next chunk if the last one was answered, or sends it again if that is due. */
+    /** Sends the next chunk if the last one was answered, or one without bytes if a word is due. */
     void stream(Progress peer, boolean due, long nowNs, RaftOutput out) {
         if (state.snapshots.index() != peer.snapshotIndex()) {
             peer.streamSnapshot(state.snapshots.index());
@@ -35,7 +38,7 @@ final class SnapshotSender {
         if (!wanted || !out.hasRoomFor(state.config.limits().maxBytesPerAppend())) {
             return;
         }
-        boolean may = state.snapshots.maySend(peer.nodeId(), peer.snapshotOffset(), nowNs);
+        boolean may = !peer.probeOutstanding() && state.snapshots.maySend(peer.nodeId(), peer.snapshotOffset(), nowNs);
         if (!due && !may) {
             return;
         }
@@ -57,7 +60,7 @@ final class SnapshotSender {
             }
             return peer.snapshotInstalled(reply.snapshotIndex()) && state.advanceCommit();
         }
-        peer.chunkStored(reply.snapshotIndex(), reply.nextOffset());
+        peer.chunkStored(reply.requestId(), reply.snapshotIndex(), reply.nextOffset());
         return false;
     }
 }

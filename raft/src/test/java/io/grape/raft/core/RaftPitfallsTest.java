@@ -385,7 +385,7 @@ class RaftPitfallsTest extends PitfallTests {
         leader.snapshots.take(new MemorySnapshots.Snapshot(4, 1, members, new byte[5000]));
         assertThat(leader.group.compactTo(4, leader.nowNs)).isTrue();
         Sent.Chunk first = to(leader.conflict(2, 1, -1, 1), 2, Sent.Chunk.class);
-        assertThat(first).isEqualTo(new Sent.Chunk(2, false, 4, 5000, 0, 4096));
+        assertThat(first).isEqualTo(new Sent.Chunk(2, false, 2, 4, 5000, 0, 4096));
         assertThat(leader.group.streamedSnapshotIndex(leader.nowNs)).isEqualTo(4);
         leader.snapshots.take(new MemorySnapshots.Snapshot(6, 2, members, new byte[10]));
         assertThat(leader.group.compactTo(6, leader.nowNs)).isFalse();

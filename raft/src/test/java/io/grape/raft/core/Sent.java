@@ -59,7 +59,14 @@ sealed interface Sent {
     record Introduction(int to, boolean onceDurable, LifeVerdict verdict, long subjectDiskId, long subjectIncarnation)
             implements Sent {}
 
-    record Chunk(int to, boolean onceDurable, long snapshotIndex, long totalLength, long chunkOffset, int length)
+    record Chunk(
+            int to,
+            boolean onceDurable,
+            long requestId,
+            long snapshotIndex,
+            long totalLength,
+            long chunkOffset,
+            int length)
             implements Sent {}
 
     record ChunkReply(int to, boolean onceDurable, long snapshotIndex, long nextOffset, boolean installed)
@@ -130,7 +137,14 @@ sealed interface Sent {
             case InstallSnapshotDecoder.TEMPLATE_ID -> {
                 InstallSnapshotDecoder m = new InstallSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header);
                 m.skipConfiguration();
-                yield new Chunk(to, onceDurable, m.snapshotIndex(), m.totalLength(), m.chunkOffset(), m.chunkLength());
+                yield new Chunk(
+                        to,
+                        onceDurable,
+                        m.requestId(),
+                        m.snapshotIndex(),
+                        m.totalLength(),
+                        m.chunkOffset(),
+                        m.chunkLength());
             }
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
                 InstallSnapshotReplyDecoder m =

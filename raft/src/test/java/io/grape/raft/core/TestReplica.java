@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.BeatState;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.InstallSnapshotEncoder;
+import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
 import io.grape.codecs.sbe.IntroductionEncoder;
 import io.grape.codecs.sbe.LifeVerdict;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -302,6 +303,23 @@ final class TestReplica {
         DirectBuffer members = ConfigurationCodec.encode(Membership.ofVoters(List.of(0, 1, 2)));
         chunk.putConfiguration(members, 0, members.capacity()).putChunk(new byte[length], 0, length);
         return step(chunk.limit());
+    }
+
+    /** The answer to a chunk that is not the last. */
+    List<Sent> chunkStored(Sent.Chunk answered, long nextOffset) {
+        InstallSnapshotReplyEncoder reply = new InstallSnapshotReplyEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .groupId(groupId)
+                .sourceNodeId(answered.to())
+                .incarnation(incarnation)
+                .diskId(diskId)
+                .term(group.term())
+                .requestId(answered.requestId())
+                .readId(0)
+                .snapshotIndex(answered.snapshotIndex())
+                .nextOffset(nextOffset)
+                .installed(BooleanType.FALSE);
+        return step(reply.limit());
     }
 
     /** An append of one configuration entry. */

@@ -87,14 +87,21 @@ public final class Progress {
         probesUnanswered = 0;
     }
 
-    /** Notes a chunk that was sent and returns its request id. */
-    public long sentChunk(long nowNs) {
-        return sentEmpty(nowNs);
+    /** Notes a chunk of so many bytes that was sent, and returns its request id. */
+    public long sentChunk(int bytes, long nowNs) {
+        long requestId = sentEmpty(nowNs);
+        if (bytes > 0) {
+            firstRequestId = requestId;
+        }
+        return requestId;
     }
 
-    /** The peer holds this much of the snapshot; the next chunk begins there. */
-    public void chunkStored(long index, long nextOffset) {
-        if (state == ProgressState.SNAPSHOT && index == snapshotIndex) {
+    /**
+     * The peer holds this much of the snapshot; the next chunk begins there. An answer to what was sent before the last bytes knows nothing of
+     * them, and does not count.
+     */
+    public void chunkStored(long requestId, long index, long nextOffset) {
+        if (state == ProgressState.SNAPSHOT && index == snapshotIndex && requestId >= firstRequestId) {
             snapshotOffset = nextOffset;
             probeOutstanding = false;
             probesUnanswered = 0;
