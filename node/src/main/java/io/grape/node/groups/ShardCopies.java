@@ -17,8 +17,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ShardCopies {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCopies.class);
-    /** After which a round that does not arrive is begun again. */
+    /** After which a round that does not arrive is begun again; each further attempt has twice as long, since it may only be slow. */
     private static final long STALLED_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long LONGEST_STALL_NS = TimeUnit.SECONDS.toNanos(16);
 
     private final int nodeId;
     private final HandoffProposals proposals;
@@ -31,11 +33,13 @@ final class ShardCopies {
     private static final class Round {
         private final RoundSender sender;
         private final int toNode;
+        private final long patienceNs;
         private int seenNumber;
         private long movedNs;
 
-        Round(RoundSender sender, int toNode, long nowNs) {
+        Round(RoundSender sender, int toNode, long patienceNs, long nowNs) {
             this.sender = sender;
+            this.patienceNs = patienceNs;
             this.toNode = toNode;
             this.movedNs = nowNs;
         }
@@ -65,13 +69,10 @@ final class ShardCopies {
      */
     int send(MigrationTable.Entry entry, HostedGroup source, ShardViews here, int toNode, long nowNs) {
         Round round = rounds.get(entry.shard());
-        boolean isOther = round != null && round.toNode != toNode;
-        if (round != null && (isOther || isOver(round, here, nowNs))) {
-            end(entry.shard());
-            round = null;
-        }
-        if (round == null) {
-            round = begin(entry, source, here, toNode, nowNs);
+        if (round == null || round.toNode != toNode || isOver(round, here)) {
+            round = begin(entry, source, here, toNode, STALLED_NS, nowNs);
+        } else if (isStalled(round, here, nowNs)) {
+            round = begin(entry, source, here, toNode, Math.min(2 * round.patienceNs, LONGEST_STALL_NS), nowNs);
         }
         try {
             Round sending = round;
@@ -110,21 +111,30 @@ final class ShardCopies {
                 : meter.throttle().takeOut(length, nowNs);
     }
 
-    private static boolean isOver(Round round, ShardViews here, long nowNs) {
+    private static boolean isOver(Round round, ShardViews here) {
         RoundSender.Plan plan = round.sender.plan();
-        boolean otherRound =
-                here.cursor().stagedIndex() != plan.from() || here.cursor().attempt() > plan.attempt();
+        return here.cursor().stagedIndex() != plan.from() || here.cursor().attempt() > plan.attempt();
+    }
+
+    private static boolean isStalled(Round round, ShardViews here, long nowNs) {
+        RoundSender.Plan plan = round.sender.plan();
         if (here.cursor().attempt() == plan.attempt() && here.cursor().nextNumber() != round.seenNumber) {
             round.seenNumber = here.cursor().nextNumber();
             round.movedNs = nowNs;
         }
-        return otherRound || nowNs - round.movedNs >= STALLED_NS;
+        return nowNs - round.movedNs >= round.patienceNs;
     }
 
-    private Round begin(MigrationTable.Entry entry, HostedGroup source, ShardViews here, int toNode, long nowNs) {
+    private Round begin(
+            MigrationTable.Entry entry, HostedGroup source, ShardViews here, int toNode, long patienceNs, long nowNs) {
         if (!(source.state().commands() instanceof OwnedShards from)) {
             throw new IllegalStateException("group " + source.groupId() + " owns no shards");
         }
+        // The destination may not have seen the last attempt yet.
+        Round last = rounds.get(entry.shard());
+        long lastAttempt = Math.max(
+                here.cursor().attempt(), last == null ? 0 : last.sender.plan().attempt());
+        end(entry.shard());
         // Read before any row is: whatever is applied up to it is in what the round reads.
         long applied = source.appliedIndex().getAsLong();
         ShardHolding holding = from.views(entry.shard()).source().holding();
@@ -134,10 +144,10 @@ final class ShardCopies {
                 entry.shard(),
                 here.cursor().stagedIndex(),
                 sealed ? holding.sealedIndex() : applied,
-                nextAttempt(here.cursor().attempt(), toNode == nodeId),
+                nextAttempt(lastAttempt, toNode == nodeId),
                 sealed);
-        Round begun =
-                new Round(new RoundSender(new GroupSource(source, from), shardRows, plan, chunkBytes), toNode, nowNs);
+        Round begun = new Round(
+                new RoundSender(new GroupSource(source, from), shardRows, plan, chunkBytes), toNode, patienceNs, nowNs);
         rounds.put(entry.shard(), begun);
         return begun;
     }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Group 0 and two data groups on one node, without logs: what is proposed is applied when the test says so. */
 class HandoffDutyTest {
-    private static final int LOOKS = 1_000;
+    private static final int COMMITS = 1_000;
     /** Group 1 owns it at first. */
     private static final int SHARD = 0;
 
@@ -67,6 +67,7 @@ class HandoffDutyTest {
     private Runnable whenAsked = () -> {};
     private IntFunction<StoreFactory> stores = groupId -> NoStore::create;
     private long nowNs = 1;
+    private int looksACommit = 1;
 
     private StateMachine machine(int groupId) {
         GroupCommands commands = groupId == 0 ? cluster : new OwnedShards(groupId, router.table());
@@ -114,8 +115,10 @@ class HandoffDutyTest {
 
     /** Lets the duty look, and commits what it proposes, until nothing is on its way, or for long. */
     private void run() {
-        for (int i = 0; i < LOOKS; i++) {
-            duty.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+        for (int i = 0; i < COMMITS; i++) {
+            for (int look = 0; look < looksACommit; look++) {
+                duty.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+            }
             commit();
         }
     }
@@ -197,6 +200,13 @@ class HandoffDutyTest {
     @Test
     void aShardJustBelowThatLimitMoves(@TempDir Path directory) {
         assertThat(ownerAfterMove(directory, 6_500, 64L << 20)).isEqualTo(2);
+    }
+
+    @Test
+    void aShardMovesAlthoughEachCommitTakesThreeSeconds(@TempDir Path directory) {
+        looksACommit = 300;
+
+        assertThat(ownerAfterMove(directory, 2_000, 64L << 20)).isEqualTo(2);
     }
 
     @Test
