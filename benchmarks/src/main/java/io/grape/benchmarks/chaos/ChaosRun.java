@@ -72,6 +72,7 @@ public final class ChaosRun {
     private final Conductor conductor;
     private final Schedule schedule;
     private final Reunion reunion;
+    private final Traffic traffic = new Traffic();
     private @Nullable PinnedReader pinned;
     private final long beginNs = System.nanoTime();
 
@@ -123,6 +124,18 @@ public final class ChaosRun {
                 RandomGeneratorFactory.of("L64X128MixRandom").create(~settings.seed()));
         this.schedule = new Schedule(random, settings.faults(), cluster.hasNetwork());
         this.reunion = new Reunion(cluster, collection, shared);
+    }
+
+    /**
+     * Looks at the names of {@link Settings} before anything is started.
+     *
+     * @throws IllegalArgumentException if one is unknown, or cannot be had here
+     */
+    public static void requireKnown(List<String> faults, @Nullable String defect) throws IOException {
+        Schedule.kinds(faults, Network.isOurs());
+        if (defect != null) {
+            BrokenBuild.of(defect);
+        }
     }
 
     /**
@@ -186,7 +199,7 @@ public final class ChaosRun {
                         "disks: " + settings.disks().meaning(),
                         "network: "
                                 + (cluster.hasNetwork()
-                                        ? "a namespace for each node"
+                                        ? "a namespace for each node; " + traffic.summary()
                                         : "loopback; only Raft's messages are lost"),
                         "outages: " + reunion.summary(),
                         (settings.hasSecret() ? "nodes, with a secret: " : "nodes: ") + logs.summary(),
@@ -263,6 +276,9 @@ public final class ChaosRun {
         }
         awaitWrite(System.nanoTime());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(episode.quietMs()));
+        if (cluster.hasNetwork()) {
+            traffic.afterFault(cluster.network().carriedBytes()).ifPresent(violations::add);
+        }
     }
 
     /** Most faults begin only when clients write again, so that it meets a cluster at work. */

@@ -26,6 +26,10 @@ final class Schedule {
      */
     Schedule(RandomGenerator random, List<String> only, boolean hasNetwork) {
         this.random = random;
+        kinds(only, hasNetwork).forEach(kind -> round.addAll(Collections.nCopies(kind.weight(), kind)));
+    }
+
+    static List<Kind> kinds(List<String> only, boolean hasNetwork) {
         List<Kind> kinds = only.isEmpty()
                 ? Arrays.stream(Kind.values())
                         .filter(kind -> hasNetwork || !kind.needsNetwork())
@@ -35,7 +39,7 @@ final class Schedule {
             throw new IllegalArgumentException(
                     "on loopback there are no faults of the network; bin/own-network says what this machine lacks");
         }
-        kinds.forEach(kind -> round.addAll(Collections.nCopies(kind.weight(), kind)));
+        return kinds;
     }
 
     private static Kind kind(String name) {

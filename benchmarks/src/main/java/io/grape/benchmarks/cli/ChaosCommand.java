@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code grape chaos}: real processes, faults on a seeded schedule, and a judgement. */
@@ -74,6 +75,11 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        try {
+            ChaosRun.requireKnown(faults, defect);
+        } catch (IllegalArgumentException unknown) {
+            throw new ParameterException(spec.commandLine(), unknown.getMessage(), unknown);
+        }
         PrintWriter out = spec.commandLine().getOut();
         long first = seed == null ? RandomGenerator.getDefault().nextInt(1 << 20) : seed;
         Disks disks = isDiskShared ? Disks.SHARED : Disks.bestIn(directory, out::println);

@@ -31,6 +31,12 @@ public final class Network implements Hosts, Closeable {
     private static final String FILTER =
             "nft add table ip chaos ; add chain ip chaos in { type filter hook input priority 0 ; }";
 
+    /** How the names of namespaces begin, and those of their ports at the bridge. */
+    private static final String NODE = "node";
+
+    /** Field of an interface's line in {@code proc_net(5)}. */
+    private static final int TRANSMITTED_BYTES = 9;
+
     private final Deque<Command> healing = new ArrayDeque<>();
     private final Deque<Command> removing = new ArrayDeque<>();
 
@@ -77,7 +83,7 @@ public final class Network implements Hosts, Closeable {
     }
 
     private static String name(int node) {
-        return "node" + node;
+        return NODE + node;
     }
 
     @Override
@@ -122,6 +128,15 @@ public final class Network implements Hosts, Closeable {
         String bucket = " root tbf rate " + megabits + "mbit burst 16kb latency 200ms";
         hurt(node, "tc qdisc add dev eth0" + bucket, "tc qdisc delete dev eth0 root");
         hurt(CLIENTS, "tc qdisc add dev " + name(node) + bucket, "tc qdisc delete dev " + name(node) + " root");
+    }
+
+    /** Returns the bytes that the links have carried to all nodes so far. */
+    public long carriedBytes() throws IOException {
+        return Files.readAllLines(Path.of("/proc/self/net/dev")).stream()
+                .map(line -> line.strip().split("[:\\s]+"))
+                .filter(fields -> fields[0].startsWith(NODE))
+                .mapToLong(fields -> Long.parseLong(fields[TRANSMITTED_BYTES]))
+                .sum();
     }
 
     /** Ends every fault. */

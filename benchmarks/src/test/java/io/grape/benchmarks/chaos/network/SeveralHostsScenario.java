@@ -75,7 +75,9 @@ class SeveralHostsScenario {
                             .build())) {
                 awaitAnswer(new ClusterWatch(cluster, embedded.client()));
                 ClusterWatch watch = new ClusterWatch(cluster, client);
+                long carried = network.carriedBytes();
                 awaitAnswer(watch);
+                assertThat(network.carriedBytes()).isGreaterThan(carried);
                 network.filter(List.of(REMOTE), HERE, Fate.LOST);
                 isSilentUntilHealed(network, watch);
                 network.filter(HERE, List.of(REMOTE), Fate.PROHIBITED);

@@ -1,0 +1,17 @@
+package io.grape.benchmarks.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class TrafficTest {
+    @Test
+    void aStormIsWhatOneFaultCostsAndNotALongRun() {
+        Traffic traffic = new Traffic();
+
+        assertThat(traffic.afterFault(300_000_000)).isEmpty();
+        assertThat(traffic.afterFault(600_000_000)).isEmpty();
+        assertThat(traffic.afterFault(1_100_000_000)).get().asString().contains("500 MB");
+        assertThat(traffic.summary()).isEqualTo("they were sent 1100 MB, at most 500 for one fault");
+    }
+}
