@@ -87,13 +87,10 @@ final class AllCommand implements Callable<Integer> {
 
     /** What was said to this command, for the others. */
     private List<String> common() {
-        List<String> common = new ArrayList<>(List.of("--out", bench.out().toString()));
+        List<String> common = new ArrayList<>(
+                List.of("--out", bench.out().toString(), "--svg", bench.svg().toString()));
         if (bench.isQuick()) {
             common.add("--quick");
-        }
-        Path svg = bench.svg();
-        if (svg != null) {
-            common.addAll(List.of("--svg", svg.toString()));
         }
         return common;
     }

@@ -65,7 +65,7 @@ final class BenchCommand implements Runnable {
             names = "--svg",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "Writes the pictures there as SVG files; without it none are written.")
+            description = "Where the pictures go, as SVG files (default: beside the JSON files).")
     @Nullable
     private Path svg;
 
@@ -139,7 +139,9 @@ final class BenchCommand implements Runnable {
                             description = "Regular expressions over Class.method; without one everything runs.")
                     List<String> patterns)
             throws RunnerException, IOException {
-        MicroBenchmarks.run(writer(), patterns == null ? List.of() : patterns, quick, out.resolve("micro.json"));
+        finish(
+                MicroBenchmarks.run(patterns == null ? List.of() : patterns, quick, out.resolve("micro-jmh.json")),
+                "micro");
         return 0;
     }
 
@@ -160,9 +162,8 @@ final class BenchCommand implements Runnable {
         return out;
     }
 
-    @Nullable
     Path svg() {
-        return svg;
+        return svg == null ? out : svg;
     }
 
     /** Prints a report and writes its files. */
@@ -175,10 +176,11 @@ final class BenchCommand implements Runnable {
         report.print(writer());
         report.writeJson(file);
         writer().println("written to " + file);
-        if (svg != null) {
-            for (Path picture : report.writeCharts(svg, name)) {
-                writer().println("written to " + picture);
-            }
+        Path table = svg().resolve(name + ".svg");
+        report.tableChart().write(table);
+        writer().println("written to " + table);
+        for (Path picture : report.writeCharts(svg(), name)) {
+            writer().println("written to " + picture);
         }
     }
 

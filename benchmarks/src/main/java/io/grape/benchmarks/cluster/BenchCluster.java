@@ -1,5 +1,6 @@
 package io.grape.benchmarks.cluster;
 
+import io.grape.benchmarks.process.Program;
 import io.grape.client.BatchIngestor;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
@@ -276,13 +277,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Sends a signal: STOP, CONT. */
     public void signal(int node, String name) throws IOException {
-        try {
-            new ProcessBuilder("kill", "-" + name, Long.toString(cluster.pid(node)))
-                    .start()
-                    .waitFor();
-        } catch (InterruptedException wakeUp) {
-            Thread.currentThread().interrupt();
-        }
+        Program.run("kill", "-" + name, Long.toString(cluster.pid(node)));
     }
 
     @Override

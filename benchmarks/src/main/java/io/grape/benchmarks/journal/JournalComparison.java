@@ -20,13 +20,13 @@ import org.HdrHistogram.Histogram;
  */
 public final class JournalComparison {
     private static final List<Column> COLUMNS = List.of(
-            new Column("batches/s", 0),
-            new Column("of raw", 2),
-            new Column("MB/s", 1),
-            new Column("p50 us", 0),
-            new Column("p99 us", 0),
-            new Column("p99.9 us", 0),
-            new Column("B allocated a batch", 1));
+            Column.higher("batches/s", 0),
+            Column.higher("of raw", 2),
+            Column.higher("MB/s", 1),
+            Column.lower("p50 us", 0),
+            Column.lower("p99 us", 0),
+            Column.lower("p99.9 us", 0),
+            Column.lower("B allocated a batch", 1));
     private static final int SEGMENT_BYTES = 64 << 20;
     private static final int ROUNDS = 4;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

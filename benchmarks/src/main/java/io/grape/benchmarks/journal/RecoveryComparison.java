@@ -26,8 +26,8 @@ public final class RecoveryComparison {
     private static final int SEGMENT_BYTES = 64 << 20;
     private static final int ENTRY_BYTES = 512;
     private static final int ROUNDS = 5;
-    private static final List<Column> COLUMNS =
-            List.of(new Column("MB/s best", 0), new Column("MB/s median", 0), new Column("entries/s median", 0));
+    private static final List<Column> COLUMNS = List.of(
+            Column.higher("MB/s best", 0), Column.higher("MB/s median", 0), Column.higher("entries/s median", 0));
 
     private RecoveryComparison() {}
 

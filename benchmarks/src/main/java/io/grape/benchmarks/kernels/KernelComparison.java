@@ -1,13 +1,12 @@
 package io.grape.benchmarks.kernels;
 
+import io.grape.benchmarks.process.Program;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import java.io.BufferedReader;
+import io.grape.node.demo.cluster.JavaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,7 +89,7 @@ public final class KernelComparison {
     private static List<String> java(int widthBytes, String mebibytes, String rounds) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(JavaCommand.flags());
         command.add("-XX:MaxVectorSize=" + widthBytes);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), KernelMain.class.getName()));
         command.addAll(List.of(mebibytes, rounds));
@@ -109,20 +108,6 @@ public final class KernelComparison {
     }
 
     private static List<String> run(List<String> command) throws IOException {
-        Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
-            List<String> lines = in.lines().toList();
-            int code = process.waitFor();
-            if (code != 0) {
-                throw new IOException(command.getFirst() + " ended with " + code);
-            }
-            return lines;
-        } catch (InterruptedException e) {
-            process.destroy();
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + command.getFirst() + " ran", e);
-        }
+        return Program.run(command.toArray(String[]::new)).lines().toList();
     }
 }

@@ -1,13 +1,19 @@
 package io.grape.benchmarks.micro;
 
+import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.report.Report.Column;
+import io.grape.node.demo.cluster.JavaCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.openjdk.jmh.profile.GCProfiler;
+import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.results.format.ResultFormatType;
@@ -18,7 +24,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * Runs the JMH benchmarks and ends with one table and one JSON file. Forks get the flags of this JVM.
+ * Runs the JMH benchmarks and makes one report of them. Forks get the flags of this JVM, but for its agents.
  *
  * <p>Quick runs measure three times a quarter of a second in one fork: to see that it works, not for figures.
  */
@@ -33,16 +39,19 @@ public final class MicroBenchmarks {
      * @param patterns regular expressions over {@code Class.method}; none for all
      * @param out      JMH's own JSON file
      */
-    public static void run(PrintWriter table, List<String> patterns, boolean quick, Path out)
-            throws RunnerException, IOException {
-        Files.createDirectories(out.toAbsolutePath().getParent());
-        print(table, run(patterns, quick, out));
-        table.println("written to " + out);
+    public static Report run(List<String> patterns, boolean quick, Path out) throws RunnerException, IOException {
+        Map<String, String> machine =
+                Machine.describe(Files.createDirectories(out.toAbsolutePath().getParent()));
+        return report(measure(patterns, quick, out))
+                .facts(machine)
+                .fact("rounds", "the iterations of all forks; JMH's means and errors are in " + out);
     }
 
-    private static Collection<RunResult> run(List<String> patterns, boolean quick, Path out) throws RunnerException {
+    private static Collection<RunResult> measure(List<String> patterns, boolean quick, Path out)
+            throws RunnerException {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .addProfiler(GCProfiler.class)
+                .jvmArgs(JavaCommand.flags().toArray(String[]::new))
                 .shouldFailOnError(true)
                 .resultFormat(ResultFormatType.JSON)
                 .result(out.toString());
@@ -61,20 +70,40 @@ public final class MicroBenchmarks {
         return new Runner(options.build()).run();
     }
 
-    private static void print(PrintWriter out, Collection<RunResult> results) {
-        out.printf("%n%-58s %12s %10s  %-6s %10s%n", "benchmark", "score", "error", "unit", "B/op");
+    /** A column for each unit that there is, and the last one for bytes. */
+    private static Report report(Collection<RunResult> results) {
+        List<Column> columns = Stream.concat(
+                        results.stream()
+                                .map(result -> columnOf(result.getPrimaryResult()))
+                                .distinct(),
+                        Stream.of(Column.lower("B/op", 3)))
+                .toList();
+        Report report = new Report("Hot paths, by JMH", columns);
         for (RunResult result : results) {
-            Result<?> score = result.getPrimaryResult();
-            Result<?> allocated = result.getSecondaryResults().get(ALLOCATED);
-            out.printf(
-                    Locale.ROOT,
-                    "%-58s %12.2f %10.2f  %-6s %10.3f%n",
+            report.rounds(
                     name(result),
-                    score.getScore(),
-                    score.getScoreError(),
-                    score.getScoreUnit(),
-                    allocated == null ? Double.NaN : allocated.getScore());
+                    result.getAggregatedResult().getIterationResults().stream()
+                            .map(iteration -> figures(iteration, columns))
+                            .toList());
         }
+        return report;
+    }
+
+    private static Column columnOf(Result<?> score) {
+        String unit = score.getScoreUnit();
+        return unit.startsWith("ops/") ? Column.higher(unit, 2) : Column.lower(unit, 2);
+    }
+
+    private static double[] figures(IterationResult iteration, List<Column> columns) {
+        double[] figures = new double[columns.size()];
+        Arrays.fill(figures, Double.NaN);
+        Result<?> score = iteration.getPrimaryResult();
+        figures[columns.indexOf(columnOf(score))] = score.getScore();
+        Result<?> allocated = iteration.getSecondaryResults().get(ALLOCATED);
+        if (allocated != null) {
+            figures[figures.length - 1] = allocated.getScore();
+        }
+        return figures;
     }
 
     private static String name(RunResult result) {

@@ -1,8 +1,8 @@
 package io.grape.benchmarks.process;
 
+import io.grape.node.demo.cluster.JavaCommand;
 import io.grape.node.demo.cluster.ShutdownHook;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
  * is closed, and when this process is told to end.
  */
 public final class ChildJvm implements AutoCloseable {
-    private static final List<String> NOT_INHERITED = List.of("-javaagent:", "-agentlib:", "-agentpath:", "-Xm");
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Process process;
@@ -44,15 +43,7 @@ public final class ChildJvm implements AutoCloseable {
     /** As the other one, with another class path. */
     public static ChildJvm start(String main, String classPath, List<String> options, Path log, List<String> arguments)
             throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (NOT_INHERITED.stream().noneMatch(flag::startsWith)) {
-                command.add(flag);
-            }
-        }
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath, main));
+        List<String> command = new ArrayList<>(JavaCommand.of(main, classPath, options));
         command.addAll(arguments);
         Files.createDirectories(log.toAbsolutePath().getParent());
         return new ChildJvm(

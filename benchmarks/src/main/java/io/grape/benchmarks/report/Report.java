@@ -1,17 +1,21 @@
 package io.grape.benchmarks.report;
 
+import io.grape.benchmarks.report.chart.BarChart;
+import io.grape.benchmarks.report.chart.BarChart.Bar;
 import io.grape.benchmarks.report.chart.Chart;
+import io.grape.benchmarks.report.chart.TableChart;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import tools.jackson.core.JsonEncoding;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -55,9 +59,25 @@ public final class Report {
         public static Column higher(String name, int decimals) {
             return new Column(name, decimals, Better.HIGHER);
         }
+
+        private String heading() {
+            return switch (better) {
+                case LOWER -> name + " (less is better)";
+                case HIGHER -> name + " (more is better)";
+                case NEITHER -> name;
+            };
+        }
     }
 
-    private record Row(String name, List<Double> figures, List<List<Double>> rounds) {}
+    private record Row(String name, List<Double> figures, List<List<Double>> rounds) {
+        /** Returns a figure, with the range of its rounds if there were several. */
+        Bar bar(int column) {
+            List<Double> each = rounds.isEmpty() ? List.of() : rounds.get(column);
+            return each.size() < 2
+                    ? new Bar(figures.get(column))
+                    : new Bar(figures.get(column), Collections.min(each), Collections.max(each));
+        }
+    }
 
     /**
      * @param title   what was measured
@@ -145,6 +165,16 @@ public final class Report {
         return files;
     }
 
+    /** Returns the table as a picture. */
+    public Chart tableChart() {
+        List<BarChart.Series> panels = IntStream.range(0, columns.size())
+                .mapToObj(i -> new BarChart.Series(
+                        columns.get(i).heading(),
+                        rows.stream().map(row -> row.bar(i)).toList()))
+                .toList();
+        return new TableChart(title, rows.stream().map(Row::name).toList(), panels);
+    }
+
     /** Prints the facts and the table, in Markdown. */
     public void print(PrintWriter out) {
         out.println("## " + title);
@@ -164,7 +194,7 @@ public final class Report {
             for (int i = 0; i < columns.size(); i++) {
                 line.append(' ')
                         .append(text(row.figures().get(i), columns.get(i)))
-                        .append(spread(row, i))
+                        .append(spread(row.bar(i), columns.get(i)))
                         .append(" |");
             }
             out.println(line);
@@ -173,14 +203,8 @@ public final class Report {
         out.flush();
     }
 
-    private String spread(Row row, int column) {
-        if (row.rounds().isEmpty() || row.rounds().get(column).size() < 2) {
-            return "";
-        }
-        DoubleSummaryStatistics range = row.rounds().get(column).stream()
-                .mapToDouble(Double::doubleValue)
-                .summaryStatistics();
-        return " (" + text(range.getMin(), columns.get(column)) + "-" + text(range.getMax(), columns.get(column)) + ")";
+    private static String spread(Bar bar, Column column) {
+        return Double.isNaN(bar.low()) ? "" : " (" + text(bar.low(), column) + "-" + text(bar.high(), column) + ")";
     }
 
     private static String text(double figure, Column column) {

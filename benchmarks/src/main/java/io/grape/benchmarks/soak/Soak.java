@@ -36,7 +36,7 @@ public final class Soak {
             new Column("last third", 1),
             new Column("least", 1),
             new Column("most", 1),
-            new Column("flat", 0));
+            Column.higher("flat", 0));
 
     private Soak() {}
 

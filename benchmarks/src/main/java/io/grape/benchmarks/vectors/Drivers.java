@@ -2,9 +2,9 @@ package io.grape.benchmarks.vectors;
 
 import io.grape.benchmarks.vectors.contender.ContenderMain;
 import io.grape.benchmarks.vectors.data.Processes;
+import io.grape.node.demo.cluster.JavaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class Drivers {
             // Not started by the launcher, which is what leaves them out.
             return List.of();
         }
-        List<String> inherited = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        List<String> inherited = JavaCommand.flags();
         return Files.readAllLines(file).stream()
                 .filter(flag -> flag.startsWith("-XX:") && !inherited.contains(flag))
                 .toList();
@@ -69,7 +69,7 @@ final class Drivers {
     private static List<String> java(String name, List<String> more) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
+        for (String flag : JavaCommand.flags()) {
             if (!flag.startsWith("-Xm") && !flag.endsWith("GC")) {
                 command.add(flag);
             }

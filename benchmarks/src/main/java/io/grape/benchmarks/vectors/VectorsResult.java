@@ -117,12 +117,12 @@ public record VectorsResult(
                         "build and memory",
                         List.of(
                                 new Column("threads", 0),
-                                new Column("build s", 1),
-                                new Column("CPU s", 1),
+                                Column.lower("build s", 1),
+                                Column.lower("CPU s", 1),
                                 new Column("load when built", 1),
-                                new Column("files MB", 1),
+                                Column.lower("files MB", 1),
                                 new Column("to the raw vectors", 2),
-                                new Column("resident MB", 0)))
+                                Column.lower("resident MB", 0)))
                 .fact("raw vectors", String.format(Locale.ROOT, "%.1f MB", set.rawBytes() / MB));
         List<String> names = built.keySet().stream().map(Contender::label).toList();
         report.chart(new BarChart(
@@ -159,12 +159,12 @@ public record VectorsResult(
         Report report = report(
                 "all beams",
                 List.of(
-                        new Column("recall@10", 4),
-                        new Column("queries/s", 0),
-                        new Column("per CPU s", 0),
-                        new Column("p50 us", 0),
-                        new Column("p99 us", 0),
-                        new Column("steady p99 us", 0)));
+                        Column.higher("recall@10", 4),
+                        Column.higher("queries/s", 0),
+                        Column.higher("per CPU s", 0),
+                        Column.lower("p50 us", 0),
+                        Column.lower("p99 us", 0),
+                        Column.lower("steady p99 us", 0)));
         for (Curve curve : curves.values()) {
             for (Curve.Point point : curve.points()) {
                 report.row(

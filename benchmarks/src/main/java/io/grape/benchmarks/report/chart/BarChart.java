@@ -45,10 +45,14 @@ public record BarChart(String title, Axis y, List<String> categories, List<Serie
     public BarChart {
         categories = List.copyOf(categories);
         series = List.copyOf(series);
+        requireBars(series, categories.size());
+    }
+
+    static void requireBars(List<Series> series, int categories) {
         for (Series each : series) {
-            if (each.bars().size() != categories.size()) {
+            if (each.bars().size() != categories) {
                 throw new IllegalArgumentException(
-                        each.name() + " has " + each.bars().size() + " bars for " + categories.size() + " categories");
+                        each.name() + " has " + each.bars().size() + " bars for " + categories + " categories");
             }
         }
     }

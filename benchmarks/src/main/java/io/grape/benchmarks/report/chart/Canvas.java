@@ -39,20 +39,23 @@ final class Canvas {
 
     private final Formatter svg = new Formatter(new StringBuilder(), Locale.ROOT);
 
-    /**
-     * Begins a document.
-     *
-     * @param names of the series, for the legend
-     */
-    Canvas(String title, List<String> names) {
-        int lines = (names.size() + LEGEND_COLUMNS - 1) / LEGEND_COLUMNS;
-        int height = LEGEND_TOP + lines * LEGEND_LINE;
+    /** Begins a document without a legend. */
+    Canvas(String title, int height) {
         svg.format(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">\n",
                 WIDTH, height, escaped(title));
         svg.format("%s", STYLE);
         svg.format("<rect class=\"paper\" width=\"%d\" height=\"%d\"/>\n", WIDTH, height);
         svg.format("<text class=\"title\" x=\"%d\" y=\"24\">%s</text>\n", LEFT, escaped(title));
+    }
+
+    /**
+     * Begins a document with room for two axes.
+     *
+     * @param names of the series, for the legend
+     */
+    Canvas(String title, List<String> names) {
+        this(title, LEGEND_TOP + Math.ceilDiv(names.size(), LEGEND_COLUMNS) * LEGEND_LINE);
         for (int i = 0; i < names.size(); i++) {
             int x = LEFT + i % LEGEND_COLUMNS * (RIGHT - LEFT) / LEGEND_COLUMNS;
             int y = LEGEND_TOP + i / LEGEND_COLUMNS * LEGEND_LINE;
