@@ -62,6 +62,12 @@ final class PeerLink implements PeerSender, Agent {
 
     @Override
     @HotPath
+    public long backlogBytes(int nodeId) {
+        return transport.backlogBytes(nodeId);
+    }
+
+    @Override
+    @HotPath
     public int doWork() {
         List<Peer> wanted = addresses.peers();
         if (!wanted.equals(known)) {

@@ -1,7 +1,11 @@
 package io.grape.transport;
 
+import io.grape.codecs.FaultException;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,6 +53,32 @@ public final class FreePorts {
                 port.close();
             }
         }
+    }
+
+    /** Says who is in the way before a driver is started, rather than by a driver's stack trace. */
+    static void require(String endpoint) {
+        InetSocketAddress address = Channels.resolve(endpoint);
+        try (DatagramSocket socket = new DatagramSocket(null)) {
+            socket.setReuseAddress(false);
+            socket.bind(address);
+        } catch (BindException taken) {
+            throw inUse(endpoint, taken);
+        } catch (IOException failed) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "Cannot open a UDP socket at " + endpoint + ": " + failed.getMessage(),
+                    failed);
+        }
+    }
+
+    static GrapeException inUse(String endpoint, Throwable cause) {
+        return new GrapeException(
+                ErrorCode.PORT_IN_USE,
+                "UDP " + endpoint + " cannot be listened on (" + cause.getMessage()
+                        + "). Stop the process that holds it (ss -lunp shows which), or choose an address of this "
+                        + "machine and a free port.",
+                cause);
     }
 
     private static boolean hold(int port, List<Closeable> held) {

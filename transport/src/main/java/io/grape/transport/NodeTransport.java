@@ -12,10 +12,6 @@ import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.WakeableIdle;
 import io.grape.transport.fault.LinkFaults;
 import io.grape.transport.guard.ClusterSecret;
-import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -103,7 +99,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                 new LinkedHashSet<>(List.of(config.endpoint(), config.raftEndpoint(), config.bulkEndpoint()));
         if (!config.driver().external()) {
             // An external driver may hold the port already for a process of ours that is going away.
-            endpoints.forEach(NodeTransport::probe);
+            endpoints.forEach(FreePorts::require);
         }
         DriverHandle driver = DriverHandle.forNode(config.driver(), config.nodeId(), config.endpoint());
         try {
@@ -130,32 +126,6 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return transport;
     }
 
-    /** Says who is in the way before a driver is started, rather than by a driver's stack trace. */
-    private static void probe(String endpoint) {
-        InetSocketAddress address = Channels.resolve(endpoint);
-        try (DatagramSocket socket = new DatagramSocket(null)) {
-            socket.setReuseAddress(false);
-            socket.bind(address);
-        } catch (BindException taken) {
-            throw portInUse(endpoint, taken);
-        } catch (IOException failed) {
-            throw new FaultException(
-                    FaultException.Severity.FAIL_NODE,
-                    ErrorCode.IO_FAILURE,
-                    "Cannot open a UDP socket at " + endpoint + ": " + failed.getMessage(),
-                    failed);
-        }
-    }
-
-    private static GrapeException portInUse(String endpoint, Throwable cause) {
-        return new GrapeException(
-                ErrorCode.PORT_IN_USE,
-                "UDP " + endpoint + " cannot be listened on (" + cause.getMessage()
-                        + "). Stop the process that holds it (ss -lunp shows which), or choose an address of this "
-                        + "machine and a free port.",
-                cause);
-    }
-
     private static MessageAdapter subscribe(Aeron aeron, String channel, int streamId, int maxMessageLength) {
         try {
             Subscription subscription = aeron.addSubscription(channel, streamId);
@@ -163,7 +133,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         } catch (AeronException refused) {
             String text = String.valueOf(refused.getMessage());
             if (text.contains("in use") || text.contains("BindException") || text.contains("assign requested")) {
-                throw portInUse(channel.substring(channel.indexOf('=') + 1), refused);
+                throw FreePorts.inUse(channel.substring(channel.indexOf('=') + 1), refused);
             }
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
@@ -372,6 +342,13 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     public long refusals(int peerNodeId) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
         return publisher == null ? -1 : publisher.refusals();
+    }
+
+    /** Returns the bytes of Raft messages to a peer that have not left yet. The sending thread. */
+    @HotPath
+    public long backlogBytes(int peerNodeId) {
+        PeerPublisher publisher = raftPublishers.get(peerNodeId);
+        return publisher == null ? 0 : publisher.backlogBytes();
     }
 
     /** Returns the offers of Raft messages to a peer by outcome, or null if the peer is not known. */

@@ -37,6 +37,7 @@ public final class PeerPublisher implements AutoCloseable {
     private LongSupplier refusals = () -> 0;
     private long registrationId = NULL_REGISTRATION_ID;
     private long notBeforeNs;
+    private long widestWindow;
     private int openCount;
     private boolean isClosed;
 
@@ -125,6 +126,19 @@ public final class PeerPublisher implements AutoCloseable {
     @HotPath
     public long refusals() {
         return refusals.getAsLong();
+    }
+
+    /** Returns the bytes that were accepted and have not left yet; 0 while the peer does not listen. */
+    @HotPath
+    public long backlogBytes() {
+        ExclusivePublication current = publication;
+        if (current == null || !current.isConnected()) {
+            return 0;
+        }
+        // An external driver may take less than the usual half of a term, and does not say so.
+        long window = current.availableWindow();
+        widestWindow = Math.max(widestWindow, window);
+        return widestWindow - window;
     }
 
     /** Returns the longest message that can be sent, bytes; 0 until the driver has made the publication. */

@@ -82,6 +82,23 @@ class PeerPublisherTest {
     }
 
     @Test
+    void theBacklogIsWhatWasAcceptedAndHasNotLeft() {
+        String channel = Channels.send(Polling.freeEndpoint(), TERM);
+        try (Subscription slow = aeron().addSubscription(channel, 3);
+                PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
+            assertThat(publisher.backlogBytes()).isZero();
+            Polling.until("a backlog", () -> {
+                publisher.offer(MESSAGE, 0, 1024);
+                return publisher.backlogBytes() > TERM / 4;
+            });
+            Polling.until("none once it reads", () -> {
+                slow.poll((buffer, offset, length, header) -> {}, 100);
+                return publisher.backlogBytes() == 0;
+            });
+        }
+    }
+
+    @Test
     void noMessageIsLeftOutWhereATermEnds() {
         String channel = "aeron:ipc?term-length=" + TERM;
         try (Subscription peer = aeron().addSubscription(channel, 35);

@@ -2,6 +2,7 @@ package io.grape.raft.core;
 
 import io.grape.codecs.HotPath;
 import io.grape.raft.core.liveness.BeatList;
+import java.util.function.IntToLongFunction;
 
 /**
  * What the core wants done, collected over one batch. The lists' names are the durability rule.
@@ -18,6 +19,7 @@ public final class RaftOutput {
     private final ReadResults reads = new ReadResults();
     private final BeatList heartbeats = new BeatList();
     private final BeatList answers = new BeatList();
+    private final PeerBacklogs backlogs;
     private final boolean takesHeartbeats;
     private boolean leaderChanged;
     private boolean roleChanged;
@@ -28,15 +30,17 @@ public final class RaftOutput {
 
     /** Creates an empty output, in which every heartbeat is a message of its own. */
     public RaftOutput() {
-        this(false);
+        this(false, _ -> 0);
     }
 
     /**
      * Creates an empty output.
      *
      * @param takesHeartbeats whether the owner sends {@link #heartbeats()} in frames; if not they are appends without entries
+     * @param backlogBytes    by node, what the owner has been given for it and could not send yet
      */
-    public RaftOutput(boolean takesHeartbeats) {
+    public RaftOutput(boolean takesHeartbeats, IntToLongFunction backlogBytes) {
+        this.backlogs = new PeerBacklogs(backlogBytes);
         this.takesHeartbeats = takesHeartbeats;
     }
 
@@ -102,6 +106,7 @@ public final class RaftOutput {
         reads.clear();
         heartbeats.clear();
         answers.clear();
+        backlogs.clear();
         leaderChanged = false;
         roleChanged = false;
         snapshotInstalled = false;
@@ -111,6 +116,12 @@ public final class RaftOutput {
     /** Whether an append of so many payload bytes may still be added; what does not fit follows in the next batch. */
     boolean hasRoomFor(int bytes) {
         return sendNow.count() == 0 || sendNow.bytes() + bytes <= MAX_SEND_NOW_BYTES;
+    }
+
+    /** Returns what says whether a peer's stream has room for an append. */
+    @HotPath
+    PeerBacklogs backlogs() {
+        return backlogs;
     }
 
     /** Whether the owner sends heartbeats in frames. */

@@ -120,7 +120,7 @@ final class Replicator {
         }
     }
 
-    /** Sends as many entries as one append may hold; false if the window or the output is full. */
+    /** Sends as many entries as one append may hold; false if the window, the output or the peer's stream is full. */
     @HotPath
     private boolean sendEntries(Progress peer, long nowNs, RaftOutput out) {
         RaftLog log = state.log;
@@ -138,7 +138,8 @@ final class Replicator {
             count++;
         }
         if (!out.hasRoomFor(bytes)
-                || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasRoomFor(bytes))) {
+                || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasRoomFor(bytes))
+                || !out.backlogs().admit(peer.nodeId(), bytes, peer.inflight().count() == 0)) {
             return false;
         }
         long requestId = peer.sentEntries(first + count - 1, bytes, nowNs);

@@ -48,7 +48,7 @@ public final class ConsensusAgent implements Agent {
     private final NanoClock clock;
     private final PipelineCounters counters = new PipelineCounters();
 
-    private final RaftOutput output = new RaftOutput(true);
+    private final RaftOutput output;
     private final DurableOutbox outbox = new DurableOutbox(OUTBOX_BYTES);
     private final BatchWriter writer;
     private final FlushMarks marks;
@@ -105,6 +105,7 @@ public final class ConsensusAgent implements Agent {
         this.durablePosition = durablePosition;
         this.ports = ports;
         this.clock = ports.clock();
+        this.output = new RaftOutput(true, ports.peers()::backlogBytes);
         this.writer = new BatchWriter(journal, groups, durablePosition, config.flushBytes(), counters);
         this.marks = writer.marks();
         this.requests = new ClientRequests(groups, ports, config, counters, output);

@@ -22,4 +22,9 @@ public interface PeerSender {
     default long refusals(int nodeId) {
         return UNTOLD;
     }
+
+    /** Returns the bytes that wait in the stream of appends to a node, or 0 if this network does not tell. Thread and limits as above. */
+    default long backlogBytes(int nodeId) {
+        return 0;
+    }
 }

@@ -53,7 +53,7 @@ final class SimReplica {
             Consumer<Packet> network,
             Consumer<SimReplica> check,
             TraceRecorder recorder) {
-        this.out = new RaftOutput(inFrames);
+        this.out = new RaftOutput(inFrames, _ -> 0);
         this.nodeId = config.nodeId();
         this.config = config;
         this.rules = rules;

@@ -20,7 +20,9 @@ import io.grape.raft.core.liveness.BeatPublisher;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,6 +34,7 @@ final class TestReplica {
 
     final MemoryLog log = new MemoryLog();
     final RaftOutput out;
+    final Map<Integer, Long> backlogBytes = new HashMap<>();
     final List<String> confirmed = new ArrayList<>();
     private List<String> beats = new ArrayList<>();
     private List<String> answers = new ArrayList<>();
@@ -66,7 +69,7 @@ final class TestReplica {
 
     /** @param inFrames whether heartbeats are put out for frames instead of as appends */
     TestReplica(RaftConfig config, RaftRules rules, boolean inFrames) {
-        this.out = new RaftOutput(inFrames);
+        this.out = new RaftOutput(inFrames, nodeId -> backlogBytes.getOrDefault(nodeId, 0L));
         this.config = config;
         this.rules = rules;
         group = new RaftGroup(config, log, snapshots, HardState.NEW, 0, RaftTrace.NONE, rules);
