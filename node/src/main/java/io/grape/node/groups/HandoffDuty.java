@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +48,6 @@ public final class HandoffDuty implements InboundDuty {
 
     private static final int SHARDS_A_LOOK = 8;
 
-    /** Before a proposal whose effect is not seen is made again. */
-    private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
     private static final ContentDigest NO_COPY = new ContentDigest(-1, 0, 0);
 
     private final HostedGroups groups;
@@ -62,9 +58,9 @@ public final class HandoffDuty implements InboundDuty {
     private final HandoffPeers peers;
     private final ShardCopies copies;
     private final CopyRoom room;
-    private final SealWaves waves = new SealWaves(AGAIN_NS);
+    private final SealWaves waves = new SealWaves(ProposedSteps.AGAIN_NS);
     private final Map<Integer, ShardWish> wishes = new HashMap<>();
-    private final Int2ObjectHashMap<Sent> sent = new Int2ObjectHashMap<>();
+    private final ProposedSteps sent = new ProposedSteps();
     /** What was going on when it was looked at last. */
     private List<MigrationTable.Entry> live = List.of();
 
@@ -76,8 +72,6 @@ public final class HandoffDuty implements InboundDuty {
     private long lookedAtAllNs;
     private boolean looked;
     private volatile long alarms;
-
-    private record Sent(HandoffStep step, long migrationId, long atNs) {}
 
     /**
      * @param groups    of this node
@@ -189,7 +183,7 @@ public final class HandoffDuty implements InboundDuty {
         for (MigrationTable.Entry entry : before) {
             if (!going.contains(entry.shard())) {
                 copies.end(entry.shard());
-                sent.remove(entry.shard());
+                sent.forget(entry.shard());
                 sealed.remove(entry.shard());
                 givenUp.remove(entry.shard());
                 room.giveBack(entry.shard());
@@ -212,7 +206,7 @@ public final class HandoffDuty implements InboundDuty {
             }
             if (wish.isGivingUp()) {
                 givenUp.put(wish.shard(), wish.migrationId());
-            } else if (wish.isDue(nowNs, AGAIN_NS)) {
+            } else if (wish.isDue(nowNs, ProposedSteps.AGAIN_NS)) {
                 proposals.start(wish.shard(), wish.migrationId(), wish.source(), wish.destination());
             }
             return false;
@@ -322,15 +316,10 @@ public final class HandoffDuty implements InboundDuty {
 
     private int propose(
             HandoffStep step, MigrationTable.Entry entry, SeenShard source, SeenShard destination, long nowNs) {
-        Sent last = sent.get(entry.shard());
-        long id = entry.migration().migrationId();
-        boolean again = false;
-        if (last != null && last.step() == step && last.migrationId() == id) {
-            if (nowNs - last.atNs() < AGAIN_NS) {
-                return 0;
-            }
-            again = true;
+        if (!sent.isDue(entry, step, nowNs)) {
+            return 0;
         }
+        boolean again = sent.isRepetition(entry, step);
         int from = entry.migration().source();
         int to = entry.migration().destination();
         // The commit has made it one higher; the table here is at least as new as the record that says so.
@@ -362,7 +351,7 @@ public final class HandoffDuty implements InboundDuty {
             case COPY, NONE -> false;
         };
         if (offered || step == HandoffStep.ALARM) {
-            sent.put(entry.shard(), new Sent(step, id, nowNs));
+            sent.proposed(entry, step, nowNs);
         }
         return offered ? 1 : 0;
     }

@@ -306,6 +306,7 @@ public final class OwnedShards implements GroupCommands {
         });
         Map<Integer, RowDigest> digests = new HashMap<>();
         parts.forEach((shard, part) -> digests.put(shard, new RowDigest()));
+        digests.keySet().removeIf(shard -> shards.access(shard) != Access.OWNED); // A repetition reads no rows.
         shardRows.digest(rows().catalog(), digests);
         digests.forEach((shard, digest) -> {
             StagedShards.addClients(clients, digest);

@@ -27,6 +27,9 @@ public final class ShardRows {
 
     /** Adds the rows of some shards to the digest of each. */
     public void digest(Catalog catalog, Map<Integer, RowDigest> digests) {
+        if (digests.isEmpty()) {
+            return;
+        }
         BitSet shards = new BitSet();
         digests.keySet().forEach(shards::set);
         for (Collection collection : catalog.all()) {

@@ -1,6 +1,7 @@
 package io.grape.node.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -164,15 +165,8 @@ class HandoffDutyTest {
     /** A shard's new owner must know the collections of every row that was there when the shard was sealed. */
     @Test
     void whatIsSeenOfAGroupBesideAShardIsNeverOlderThanTheShard() {
-        HandoffProposals coordinator = new HandoffProposals(this::propose, HandoffPeers.NOBODY);
-        coordinator.start(SHARD, 1, 1, 2);
-        coordinator.flush();
-        commit();
-        coordinator.handoff(1, HandoffAction.EXPORT_BEGIN, migration(), 1);
-        coordinator.flush();
-        commit();
-        coordinator.handoff(1, HandoffAction.SEAL, migration(), 1);
-        coordinator.flush();
+        beginExport();
+        proposeToSource(HandoffAction.SEAL);
         // The apply thread goes on between two questions.
         whenAsked = this::commit;
         SeenShard seen = new HandoffPeers(groups, cluster, HandoffPeers.NOBODY).see(migration(), 1);
@@ -207,6 +201,49 @@ class HandoffDutyTest {
         looksACommit = 300;
 
         assertThat(ownerAfterMove(directory, 2_000, 64L << 20)).isEqualTo(2);
+    }
+
+    @Test
+    void aStepThatIsNotAppliedIsProposedEverMoreSeldom() {
+        duty.request(SHARD, 2, ShardMoves.Told.NOBODY);
+        duty.doWork(nowNs);
+        commit();
+
+        for (int look = 0; look < 1_000; look++) {
+            duty.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+        }
+
+        assertThat(proposals.size()).as("in ten seconds").isEqualTo(10);
+    }
+
+    @Test
+    void aSealThatComesAgainReadsNoRow(@TempDir Path directory) {
+        fill(directory, List.of(SHARD), 10, 64L << 20);
+        beginExport();
+        proposeToSource(HandoffAction.SEAL);
+        commit();
+        // A closed store refuses to be read.
+        machines.get(1).catalog().all().getFirst().store().close();
+
+        proposeToSource(HandoffAction.SEAL);
+
+        assertThatCode(this::commit).doesNotThrowAnyException();
+        machines.forEach(StateMachine::close);
+    }
+
+    private void beginExport() {
+        HandoffProposals coordinator = new HandoffProposals(this::propose, HandoffPeers.NOBODY);
+        coordinator.start(SHARD, 1, 1, 2);
+        coordinator.flush();
+        commit();
+        proposeToSource(HandoffAction.EXPORT_BEGIN);
+        commit();
+    }
+
+    private void proposeToSource(HandoffAction action) {
+        HandoffProposals coordinator = new HandoffProposals(this::propose, HandoffPeers.NOBODY);
+        coordinator.handoff(1, action, migration(), 1);
+        coordinator.flush();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.grape.shards.handoff.DestinationView.Check;
 import io.grape.shards.handoff.HandoffGuards;
 import io.grape.shards.handoff.ShardHolding;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
@@ -107,11 +108,16 @@ final class DestinationShard {
         return (int) crc.getValue();
     }
 
-    /** Compares with what was sealed; once is for ever. A copy that is not complete is not compared at all. */
-    Check verify(long migrationId, long sealedIndex, ContentDigest sealed, ContentDigest staged, HandoffGuards guards) {
+    /** Compares with what was sealed; once is for ever. A copy that is not complete is not compared at all, nor read: this may be asked many times. */
+    Check verify(
+            long migrationId,
+            long sealedIndex,
+            ContentDigest sealed,
+            Supplier<ContentDigest> staged,
+            HandoffGuards guards) {
         if (check == Check.PENDING && holding.isReady(migrationId, sealedIndex, guards)) {
-            digest = staged;
-            check = staged.equals(sealed) ? Check.EQUAL : Check.DIFFERENT;
+            digest = staged.get();
+            check = digest.equals(sealed) ? Check.EQUAL : Check.DIFFERENT;
         }
         return check;
     }

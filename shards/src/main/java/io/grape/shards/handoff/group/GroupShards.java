@@ -222,7 +222,7 @@ public final class GroupShards {
         if (destination == null || destination.holding().staging() != migrationId) {
             return DestinationView.Check.PENDING;
         }
-        return destination.verify(migrationId, sealedIndex, sealed, staging.digest(shard, migrationId), guards);
+        return destination.verify(migrationId, sealedIndex, sealed, () -> staging.digest(shard, migrationId), guards);
     }
 
     /** Step 9, at the destination: owns what it has staged, but only from a committed record. Writes wait for {@link #open}. */

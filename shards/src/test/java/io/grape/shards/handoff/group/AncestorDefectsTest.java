@@ -75,6 +75,17 @@ class AncestorDefectsTest {
     }
 
     @Test
+    void aCopyIsReadOnceHoweverOftenItsCheckIsProposed() {
+        begin();
+        b.verify(SHARD, 1, 10, ContentDigest.EMPTY);
+        b.importChunk(chunk(0, 10, 1, 0, true), NOTHING, 0, 0);
+        b.verify(SHARD, 1, 10, ContentDigest.EMPTY);
+
+        assertThat(b.verify(SHARD, 1, 10, ContentDigest.EMPTY)).isEqualTo(DestinationView.Check.EQUAL);
+        assertThat(rowsOfB.digests).isOne();
+    }
+
+    @Test
     void aCopyThatDiffersIsAbortedAndNothingOfItIsLeft() {
         begin();
         b.importChunk(chunk(0, 10, 1, 0, true), NOTHING, 0, 0);
@@ -175,6 +186,7 @@ class AncestorDefectsTest {
     private static final class Rows implements Staging {
         private ContentDigest published = ContentDigest.EMPTY;
         private boolean discarded;
+        private int digests;
 
         @Override
         public void begin(int shard, long migrationId) {}
@@ -184,6 +196,7 @@ class AncestorDefectsTest {
 
         @Override
         public ContentDigest digest(int shard, long migrationId) {
+            digests++;
             return ContentDigest.EMPTY;
         }
 
