@@ -47,7 +47,9 @@ public final class ChaosRun {
     private static final int CLIENTS = 4;
     private static final int OPERATIONS_PER_SECOND = 60;
     private static final int READ_BACK = 256;
-    private static final Duration WRITES_AGAIN = Duration.ofSeconds(20);
+
+    /** On a busy machine a start takes a minute, and a power cut before its end finds nothing to lose. */
+    private static final Duration WRITES_AGAIN = Duration.ofSeconds(90);
 
     /** As shipped, no node would take a checkpoint, send a snapshot or use a segment again in the minutes of a run. */
     private static final String SHORT_LOGS = """
