@@ -2,6 +2,7 @@ package io.grape.benchmarks.cluster;
 
 import io.grape.node.cli.GrapeCli;
 import io.grape.node.demo.cluster.JavaCommand;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,5 +27,18 @@ public final class NodeProgram {
                         "GRAPE_BUILD=off",
                         "GRAPE_JAVA_OPTS=" + String.join(" ", options),
                         launcher.toString());
+    }
+
+    /** Returns what a node tells its compilers and this JVM does not, for the sake of the peers (decision 86). */
+    public static List<String> compilerFlags() throws IOException {
+        String home = System.getProperty("grape.home");
+        if (home == null) {
+            // Not started by the launcher, which is what leaves them out.
+            return List.of();
+        }
+        List<String> inherited = JavaCommand.flags();
+        return Files.readAllLines(Path.of(home, "bin", "jvm-flags")).stream()
+                .filter(flag -> flag.startsWith("-XX:") && !inherited.contains(flag))
+                .toList();
     }
 }

@@ -24,7 +24,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class ReplicationBenchmark {
     /** The names of all peers, with commas between them. */
-    public static final String PEERS = "aeron-cluster,bare-log,sofa-jraft,ratis";
+    public static final String PEERS = "aeron-cluster,log-only,bare-log,sofa-jraft,ratis";
 
     static final int MEMBERS = 3;
 
@@ -69,16 +69,17 @@ public final class ReplicationBenchmark {
      * @param policy     force or none
      * @param peers      beside ours, of {@link #PEERS}
      * @param groups     of ours
-     * @return by the names of their files: a report for each size, and one of {@link ReplicationBars the bars} for ours and for the bare log
+     * @return by the names of their files: a report for each size, and one of {@link ReplicationBars the bars} for ours and for each yardstick
      * @throws IOException if a process fails; with what it printed last
      */
     public static Map<String, Report> run(
             Path directory, String policy, List<String> peers, int groups, Load load, int rounds) throws IOException {
         List<Contender.Launch> contenders = new ArrayList<>();
-        contenders.add(new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups));
+        contenders.add(new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups, true));
+        Contender.Launch logOnly = new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups, false);
         boolean forces = policy.equals("force");
         for (String peer : peers) {
-            contenders.add(peer(peer, forces, load, directory));
+            contenders.add(peer.equals(GrapeContender.LOG_ONLY) ? logOnly : peer(peer, forces, load, directory));
         }
         ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, load, rounds, groups);
         Map<String, String> machine = machine(directory);
@@ -92,6 +93,9 @@ public final class ReplicationBenchmark {
             reports.put("replication-" + policy + "-" + size, benchmark.report(policy, size, machine));
         }
         reports.put("replication-" + policy + "-bars", benchmark.bars(policy, contenders.getFirst()));
+        if (contenders.contains(logOnly)) {
+            reports.put("replication-" + policy + "-bars-log-only", benchmark.bars(policy, logOnly));
+        }
         if (peers.contains(BareContender.NAME)) {
             // A bar that this misses too says more of the machine than of us.
             reports.put(
@@ -178,6 +182,9 @@ public final class ReplicationBenchmark {
                 .fact(
                         "ours",
                         "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
+                .fact(
+                        "log only",
+                        "the same, but each replica drops the point, as the peers do; not a build that is shipped")
                 .fact("Aeron Cluster", "a message of that many bytes, answered with 8 by the clustered service")
                 .fact(
                         "bare log",

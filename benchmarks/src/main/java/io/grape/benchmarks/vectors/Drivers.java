@@ -1,5 +1,6 @@
 package io.grape.benchmarks.vectors;
 
+import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.benchmarks.vectors.contender.ContenderMain;
 import io.grape.benchmarks.vectors.data.Processes;
 import io.grape.node.demo.cluster.JavaCommand;
@@ -31,7 +32,7 @@ final class Drivers {
 
     /** Ours, built by one thread and by two, and those of the peers that are there. */
     List<Contender> find(List<String> peers) throws IOException {
-        List<String> flags = flagsOfANode();
+        List<String> flags = NodeProgram.compilerFlags();
         List<Contender> contenders = new ArrayList<>();
         contenders.add(new Contender("grape", Contender.OURS, 1, java(Contender.OURS, flags)));
         contenders.add(new Contender("grape, built by 2", Contender.OURS, 2, java(Contender.OURS, flags)));
@@ -50,19 +51,6 @@ final class Drivers {
             }
         }
         return contenders;
-    }
-
-    /** What a node tells its compilers and this JVM does not, for the sake of the peers (decision 86). */
-    private List<String> flagsOfANode() throws IOException {
-        Path file = home.resolve("bin").resolve("jvm-flags");
-        if (!Files.exists(file)) {
-            // Not started by the launcher, which is what leaves them out.
-            return List.of();
-        }
-        List<String> inherited = JavaCommand.flags();
-        return Files.readAllLines(file).stream()
-                .filter(flag -> flag.startsWith("-XX:") && !inherited.contains(flag))
-                .toList();
     }
 
     /** This JVM's flags and some more, but a heap and a collector of their own, the same for ours and the peers on the JVM. */

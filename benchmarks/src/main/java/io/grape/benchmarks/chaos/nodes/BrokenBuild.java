@@ -6,7 +6,6 @@ import java.lang.classfile.Opcode;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
-import java.lang.invoke.MethodHandles;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -149,13 +148,9 @@ public enum BrokenBuild {
             List<Change> here = changes.stream()
                     .filter(change -> change.className().equals(className))
                     .toList();
-            try {
-                MethodHandles.privateLookupIn(Class.forName(here.getFirst().neighbour()), MethodHandles.lookup())
-                        .defineClass(ChangedMethod.classWith(
-                                here.stream().map(Change::method).toList()));
-            } catch (ReflectiveOperationException | LinkageError failed) {
-                throw new IOException(className + " cannot be changed: " + failed, failed);
-            }
+            ChangedMethod.define(
+                    here.getFirst().neighbour(),
+                    here.stream().map(Change::method).toList());
         }
     }
 

@@ -7,6 +7,7 @@ import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
+import java.lang.invoke.MethodHandles;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -20,6 +21,21 @@ import java.util.function.Consumer;
 public record ChangedMethod(String className, String method, Consumer<CodeBuilder> body) {
     private boolean isOf(MethodModel model) {
         return model.methodName().equalsString(method);
+    }
+
+    /**
+     * Gives this process a class with other methods, before it is loaded.
+     *
+     * @param neighbour a class of the same package that does not load the changed one
+     * @throws IOException as {@link #classWith}, or if it is too late
+     */
+    public static void define(String neighbour, List<ChangedMethod> changes) throws IOException {
+        try {
+            MethodHandles.privateLookupIn(Class.forName(neighbour), MethodHandles.lookup())
+                    .defineClass(classWith(changes));
+        } catch (ReflectiveOperationException | LinkageError failed) {
+            throw new IOException(changes.getFirst().className() + " cannot be changed: " + failed, failed);
+        }
     }
 
     /**
