@@ -11,8 +11,9 @@
     <artifactId>grape-benchmarks</artifactId>
     <name>Grape benchmarks</name>
     <properties>
-        <!-- Far below the bar of the other modules: most of this one runs only in `grape bench`, or in processes that it starts. -->
+        <!-- Far below the bar of the other modules: most of this one runs only in the tests of the profile `slow`. -->
         <jacoco.line.minimum>0.37</jacoco.line.minimum>
+        <excludedGroups>slow</excludedGroups>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-node</artifactId></dependency>
@@ -70,4 +71,15 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- Every benchmark in its short form besides, which doubles the time of the build. -->
+            <id>slow</id>
+            <properties>
+                <jacoco.line.minimum>0.85</jacoco.line.minimum>
+                <excludedGroups/>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -2,7 +2,6 @@ package io.grape.benchmarks.chaos.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.process.Program;
@@ -15,13 +14,11 @@ import io.grape.node.demo.ClusterWatch;
 import io.grape.node.demo.cluster.Await;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.Hosts;
-import io.grape.node.demo.cluster.JavaCommand;
 import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What loopback hides, and that faults of the network do happen. Skipped where {@code bin/own-network} is refused. */
 class SeveralHostsScenario {
-    private static final String OWN_NETWORK = "../bin/own-network";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int REMOTE = 1;
     private static final List<Integer> HERE = List.of(Network.CLIENTS);
@@ -41,16 +37,7 @@ class SeveralHostsScenario {
 
     @Test
     void clientsReachANodeOnAnotherHostAndAgainAfterEachOutage(@TempDir Path directory) throws IOException {
-        try {
-            Program.run(OWN_NETWORK);
-        } catch (IOException refused) {
-            abort(refused.getMessage());
-        }
-        List<String> command = new ArrayList<>(List.of(OWN_NETWORK));
-        command.addAll(JavaCommand.of(SeveralHostsScenario.class.getName(), ChaosCluster.SHORT_LIVED));
-        command.add(directory.toString());
-
-        Program.run(command.toArray(String[]::new));
+        Program.run(OwnNetwork.command(SeveralHostsScenario.class, directory.toString()));
 
         assertThat(Files.readAllLines(directory.resolve("node-1/node.log")))
                 .filteredOn(line -> line.contains("failed to send"))

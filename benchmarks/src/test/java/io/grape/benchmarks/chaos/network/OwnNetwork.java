@@ -1,0 +1,30 @@
+package io.grape.benchmarks.chaos.network;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.benchmarks.process.Program;
+import io.grape.node.demo.cluster.JavaCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** For tests that need a {@link Network}; they are skipped where {@code bin/own-network} is refused. */
+public final class OwnNetwork {
+    private OwnNetwork() {}
+
+    /** Returns the command that runs a main class in a network namespace of its own. */
+    public static String[] command(Class<?> main, String... arguments) {
+        String script = Path.of("../bin/own-network").toAbsolutePath().toString();
+        try {
+            Program.run(script);
+        } catch (IOException refused) {
+            abort(refused.getMessage());
+        }
+        List<String> command = new ArrayList<>(List.of(script));
+        command.addAll(JavaCommand.of(main.getName(), ChaosCluster.SHORT_LIVED));
+        command.addAll(List.of(arguments));
+        return command.toArray(String[]::new);
+    }
+}
