@@ -90,6 +90,12 @@ sealed interface Sent {
         }
     }
 
+    private static Chunk chunk(InstallSnapshotDecoder m, int to, boolean onceDurable) {
+        m.skipConfiguration();
+        return new Chunk(
+                to, onceDurable, m.requestId(), m.snapshotIndex(), m.totalLength(), m.chunkOffset(), m.chunkLength());
+    }
+
     private static Sent decode(DirectBuffer buffer, int offset, int to, boolean onceDurable) {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
         return switch (header.templateId()) {
@@ -134,18 +140,8 @@ sealed interface Sent {
                         m.hintIndex(),
                         m.lossKnown());
             }
-            case InstallSnapshotDecoder.TEMPLATE_ID -> {
-                InstallSnapshotDecoder m = new InstallSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header);
-                m.skipConfiguration();
-                yield new Chunk(
-                        to,
-                        onceDurable,
-                        m.requestId(),
-                        m.snapshotIndex(),
-                        m.totalLength(),
-                        m.chunkOffset(),
-                        m.chunkLength());
-            }
+            case InstallSnapshotDecoder.TEMPLATE_ID ->
+                chunk(new InstallSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header), to, onceDurable);
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
                 InstallSnapshotReplyDecoder m =
                         new InstallSnapshotReplyDecoder().wrapAndApplyHeader(buffer, offset, header);

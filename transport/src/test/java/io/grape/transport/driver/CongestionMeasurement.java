@@ -18,7 +18,6 @@ class CongestionMeasurement {
     private static final Duration EACH = Duration.ofSeconds(4);
     private static final List<Link> LINKS = List.of(
             new Link(4, 100, 0, 0),
-            new Link(30, 512, 0, 0),
             new Link(100, 256, 0, 0),
             new Link(100, 256, 20, 0),
             new Link(500, 128, 1, 0),
