@@ -14,7 +14,7 @@ final class ProposedSteps {
     /** Before the first repetition. */
     static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long LONGEST_AGAIN_NS = 16 * AGAIN_NS;
+    private static final long LONGEST_AGAIN_NS = 4 * AGAIN_NS;
 
     private final Int2ObjectHashMap<Proposed> byShard = new Int2ObjectHashMap<>();
 

@@ -213,7 +213,7 @@ class HandoffDutyTest {
             duty.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
         }
 
-        assertThat(proposals.size()).as("in ten seconds").isEqualTo(10);
+        assertThat(proposals.size()).as("in ten seconds").isEqualTo(27);
     }
 
     @Test
