@@ -74,7 +74,7 @@
 
     <profiles>
         <profile>
-            <!-- Every benchmark in its short form besides, which doubles the time of the build. -->
+            <!-- Every benchmark in its short form besides, which more than doubles the time of the build. -->
             <id>slow</id>
             <properties>
                 <jacoco.line.minimum>0.85</jacoco.line.minimum>

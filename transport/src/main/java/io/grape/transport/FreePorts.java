@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Finds ports on loopback that nobody uses: for UDP, the node's streams, and for TCP, its HTTP server. They lie below
  * those that systems give to sockets that ask for any port (from 32768 on Linux, from 49152 by RFC 6335, section 6), so
- * that no client that connects in the meantime is given one of them.
+ * that no client that connects in the meantime is given one of them. It also tells a node whether its own is free.
  */
 public final class FreePorts {
     private static final int FIRST = 10_000;

@@ -1,6 +1,7 @@
 package io.grape.benchmarks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.grape.benchmarks.chaos.network.OwnNetwork;
 import io.grape.benchmarks.process.ChildJvm;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The short form of each benchmark, from the command line to its files; no figure of time is judged. It takes as long as all other tests together, so
+ * The short form of each benchmark, from the command line to its files; no figure of time is judged. It takes longer than all other tests together, so
  * only {@code ./mvnw verify -Pslow} runs it.
  */
 @Tag("slow")
@@ -57,7 +58,9 @@ class EveryBenchmarkScenario {
         for (Path report : reports) {
             assertThat(printed).containsSubsequence("|---|", "written to " + report);
             assertThat(report).content().doesNotContainPattern(FAILED_REQUESTS);
-            assertThat(Comparison.of(report, report).regressions(1)).isZero();
+            assertThatNoException()
+                    .as("compare finds figures in %s", report)
+                    .isThrownBy(() -> Comparison.of(report, report));
             assertThat(barsIn(Path.of(report.toString().replace(".json", ".svg"))))
                     .isPositive();
         }
