@@ -13,6 +13,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.AppendBackEnd;
+import io.grape.raft.journal.segment.JournalFile;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentPool;
@@ -20,6 +21,7 @@ import io.grape.raft.journal.segment.SegmentTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -325,10 +327,22 @@ final class JournalWriter {
                 ? RecordDescriptor.ACKNOWLEDGED_ON_FORCE
                 : RecordDescriptor.ACKNOWLEDGED_ON_WRITE;
         int length = source.frameLength();
-        write(target, offset, source.seal(nextOrdinal, target.salt(), acknowledged, forced));
+        ByteBuffer sealed = source.seal(nextOrdinal, target.salt(), acknowledged, forced);
+        source.pad(restOfNewPage(offset + length));
+        write(target, offset, sealed);
         nextOrdinal++;
         offset += length;
         lastFrameEnd = segments.positionOf(target.sequence(), offset);
+    }
+
+    /**
+     * Returns the bytes behind a frame in its last page, if no frame has been in that page. They are written with it: before the system changes a part of
+     * a page that it no longer has in memory it reads the rest, and this thread would wait for the disk (docs/adr/0103).
+     */
+    @HotPath
+    private int restOfNewPage(int end) {
+        int pageEnd = BitUtil.align(end, JournalFile.PAGE_BYTES);
+        return offset > pageEnd - JournalFile.PAGE_BYTES ? 0 : pageEnd - end;
     }
 
     @HotPath

@@ -22,6 +22,8 @@ public final class FaultyFiles implements FileOps {
 
     /** Forces that the test's own thread made: the pool makes others in the background. */
     int forces;
+    /** Where in its file the last write of the test's own thread ended. */
+    long writtenTo;
 
     @Override
     public void createDirectories(Path directory) throws IOException {
@@ -77,6 +79,9 @@ public final class FaultyFiles implements FileOps {
         public void write(ByteBuffer source, long position) throws IOException {
             if (failWrite) {
                 throw new IOException("Input/output error (injected write)");
+            }
+            if (Thread.currentThread() == test) {
+                writtenTo = position + source.remaining();
             }
             file.write(source, position);
         }

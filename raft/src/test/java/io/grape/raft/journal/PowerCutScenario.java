@@ -50,13 +50,17 @@ class PowerCutScenario {
     @ParameterizedTest(name = "(many batches in flight, {0})")
     @EnumSource(SyncPolicy.class)
     void nothingForcedIsEverCutAndNothingTakenBackReturns(SyncPolicy policy) {
-        for (int seed = 0; seed < 800; seed++) {
+        for (int seed = 0; seed < 900; seed++) {
             liveFourTimes(policy, seed);
         }
     }
 
     private static void liveFourTimes(SyncPolicy policy, int seed) {
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE).withSyncPolicy(policy, 1_000_000);
+        // In segments of several pages, batches are written with zeros behind them.
+        int segmentBytes = seed < 800 ? Journals.SEGMENT_BYTES : 4 * Journals.SEGMENT_BYTES;
+        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE)
+                .withSizes(segmentBytes, 2048, 512)
+                .withSyncPolicy(policy, 1_000_000);
         Random random = new Random(seed);
         VirtualFiles files = new VirtualFiles();
         List<Long> terms = new ArrayList<>();

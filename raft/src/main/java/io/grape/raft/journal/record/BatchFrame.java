@@ -27,8 +27,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * because only then it is known which segment, and so which salt, it goes to; sealing again is allowed. It reads each byte once.
  */
 public final class BatchFrame {
+    private static final int MOST_PADDING_BYTES = 4096;
+
     private final ByteBuffer bytes;
     private final UnsafeBuffer buffer;
+    private final UnsafeBuffer withPadding;
     private final SaltedCrc crc = new SaltedCrc();
     private final FrameDigest digest = new FrameDigest();
     private int limit = BATCH_HEADER_LENGTH;
@@ -42,8 +45,10 @@ public final class BatchFrame {
     public BatchFrame(int capacityBytes, int opening) {
         this.opening = opening;
         // The trailer's room is part of the capacity, so that sealing never fails.
-        this.bytes = ByteBuffer.allocateDirect(align(capacityBytes)).order(LITTLE_ENDIAN);
-        this.buffer = new UnsafeBuffer(bytes);
+        this.bytes = ByteBuffer.allocateDirect(align(capacityBytes) + MOST_PADDING_BYTES)
+                .order(LITTLE_ENDIAN);
+        this.buffer = new UnsafeBuffer(bytes, 0, align(capacityBytes));
+        this.withPadding = new UnsafeBuffer(bytes);
     }
 
     /** Returns the buffer that staged records lie in. */
@@ -148,6 +153,13 @@ public final class BatchFrame {
         sealRecord(limit, salt);
         bytes.limit(end).position(0);
         return bytes;
+    }
+
+    /** Makes what {@link #seal} returned longer by up to {@value #MOST_PADDING_BYTES} zeros, which are no part of the frame. */
+    @HotPath
+    public void pad(int zeros) {
+        withPadding.setMemory(frameLength(), zeros, (byte) 0);
+        bytes.limit(frameLength() + zeros);
     }
 
     /** Forgets what is staged. */
