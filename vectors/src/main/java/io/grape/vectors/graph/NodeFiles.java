@@ -347,9 +347,14 @@ final class NodeFiles implements AutoCloseable {
         budget.release(files.length * layout.fileBytes());
     }
 
-    /** Forces all files. */
-    void force() {
+    /** Forces all files, and what the first {@code count} nodes take of them in pieces. */
+    void force(int count) {
+        long left = count;
         for (MappedFile file : files) {
+            long nodes = Math.min(left, layout.nodesPerFile());
+            left -= nodes;
+            file.forceInPieces(0, NodeLayout.HEADER_BYTES + nodes * codeStride);
+            file.forceInPieces(linksOffset, linksOffset + nodes * NodeLayout.LINK_BYTES);
             file.force();
         }
     }

@@ -316,7 +316,7 @@ public final class VectorGraph implements AutoCloseable {
         synchronized (checkpointing) {
             GraphManifest manifest = manifest();
             if (manifest != null) {
-                nodes.force();
+                nodes.force(manifest.progress().indexed());
                 manifest.write(directory);
                 changes.reached();
             }

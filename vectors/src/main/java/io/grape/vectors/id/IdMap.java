@@ -3,6 +3,8 @@ package io.grape.vectors.id;
 import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.priority.AwaitedTask;
+import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Growth without a pause: at {@value #GROW_AT_PERCENT} % of its size a map twice as large is made and filled by a
  * thread of its own ({@link IdMapGrowth}). Then every operation of the writer goes to both maps and copies a few of the rows that
  * are left; when there are none the larger map is swapped in, and the old one is
- * closed and deleted behind the last pinned reader.
+ * closed and deleted behind the last pinned reader, again by a thread of its own.
  *
  * <p>Threads: one writer; {@code get} for any pinned reader.
  */
@@ -46,6 +48,7 @@ public final class IdMap implements AutoCloseable {
     private final LongArrayList removed = new LongArrayList();
     private @Nullable IdMapGrowth growth;
     private @Nullable IdMapFile larger;
+    private @Nullable AwaitedTask<Boolean> deletion;
     private long copied;
     private int copyStep;
     private long retryAt;
@@ -282,13 +285,38 @@ public final class IdMap implements AutoCloseable {
         current = target;
         larger = null;
         generation++;
-        pins.retire(() -> old.delete(budget));
+        pins.retire(() -> deleteBeside(old));
         LOGGER.info("id map grown entries={} points={} file={}", target.entries(), size(), target.path());
+    }
+
+    /** The system frees every page and block before it answers, which takes tens of milliseconds even for a small map. */
+    private void deleteBeside(IdMapFile old) {
+        awaitDeletion();
+        budget.release(old.bytes());
+        deletion = new AwaitedTask<>(() -> {
+            old.delete();
+            return true;
+        });
+        ThreadPriority.ordinary("grape-id-map-remover").newThread(deletion).start();
+    }
+
+    private void awaitDeletion() {
+        if (deletion == null) {
+            return;
+        }
+        try {
+            deletion.join();
+        } catch (CompletionException e) {
+            LOGGER.warn("a replaced id map stays in {}: {}", directory, e.getMessage());
+        } finally {
+            deletion = null;
+        }
     }
 
     /** Closes the files. No reader may be pinned. */
     @Override
     public void close() {
+        awaitDeletion();
         if (growth != null) {
             abandon(growth);
             growth = null;

@@ -122,13 +122,17 @@ final class IdMapFile implements AutoCloseable {
     }
 
     void delete(DiskBudget budget) {
-        long held = bytes();
+        budget.release(bytes());
+        delete();
+    }
+
+    /** Of a file that no budget counts any more. */
+    void delete() {
         map.close();
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot delete " + path, e);
         }
-        budget.release(held);
     }
 }

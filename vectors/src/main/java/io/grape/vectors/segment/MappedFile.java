@@ -4,6 +4,7 @@ import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -11,6 +12,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A file of fixed length, mapped for reading and writing as a whole.
@@ -37,6 +40,7 @@ public final class MappedFile implements AutoCloseable {
     private final Arena arena;
     private final MemorySegment memory;
     private final ByteBuffer zeros = ZEROS.duplicate();
+    private final UnsafeBuffer window = new UnsafeBuffer();
 
     private MappedFile(Path path, FileChannel channel, Arena arena, MemorySegment memory) {
         this.path = path;
@@ -192,6 +196,14 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
+    /** As {@link #write}, into a range that was filled, through the mapping: that may cost page faults, and waits for nobody who writes to the file. */
+    @HotPath
+    void store(ByteBuffer bytes, long from) {
+        int length = bytes.remaining();
+        window.wrap(address() + Objects.checkFromIndexSize(from, length, bytes()), length);
+        window.putBytes(0, bytes, length);
+    }
+
     private VectorsException notWritten(long from, long to, IOException cause) {
         return new VectorsException(
                 Reason.DISK_FULL, "cannot write bytes " + from + ".." + to + " of " + path + ": disk full?", cause);
@@ -204,6 +216,20 @@ public final class MappedFile implements AutoCloseable {
      */
     public void requireReadable(long from, long to) {
         DiskReads.require(channel, path, from, to, ByteBuffer.allocateDirect(READ_BYTES));
+    }
+
+    /**
+     * Sends {@code [from, to)} to the disk a huge page at a time, but for a last part of one, so that {@link #force} finds little left: while
+     * much is forced at once, everybody else's forces wait. Any thread; a failure is as final.
+     */
+    public void forceInPieces(long from, long to) {
+        try {
+            for (long at = from & -HUGE_PAGE_BYTES; at + HUGE_PAGE_BYTES <= to; at += HUGE_PAGE_BYTES) {
+                memory.asSlice(at, HUGE_PAGE_BYTES).force();
+            }
+        } catch (UncheckedIOException e) {
+            throw new VectorsException(Reason.IO_FAILED, "cannot force " + path, e);
+        }
     }
 
     /** Forces everything written so far to the device. A failure is final: the caller stops. */

@@ -17,7 +17,7 @@ final class NextPage implements Runnable {
 
     private final MappedFile file;
     private final Executor helper;
-    private boolean isWanted;
+    private volatile boolean isWanted;
     private long from;
     private long to;
     private long filledTo;
@@ -41,6 +41,11 @@ final class NextPage implements Runnable {
         helper.execute(this);
     }
 
+    /** Returns whether a helper is at work, or may begin. The system lets one thread at a time write to a file, so a write would wait for it. */
+    boolean isPending() {
+        return isWanted;
+    }
+
     /** Waits for a helper that is at work, and turns away one that is not; returns where the last page that a helper filled ends, or 0. */
     synchronized long take() {
         isWanted = false;
@@ -52,12 +57,13 @@ final class NextPage implements Runnable {
         if (!isWanted) {
             return;
         }
-        isWanted = false;
         try {
             file.zeroFillBeside(from, to);
             filledTo = to;
         } catch (VectorsException e) {
             LOGGER.debug("left to the writer, who is told if it fails again: {}", e.getMessage());
+        } finally {
+            isWanted = false;
         }
     }
 }

@@ -172,7 +172,7 @@ public final class Segment implements AutoCloseable {
     @HotPath
     public void prepareRow(int row) {
         if (row >= preparedRows) {
-            prepareAhead(row);
+            prepareColumns((long) row + Math.max(SegmentLayout.ROW_MULTIPLE, WRITE_AHEAD_BYTES / layout.strideBytes()));
         }
         prepareVectors(row + 1, MappedFile.HUGE_PAGE_BYTES);
     }
@@ -207,6 +207,8 @@ public final class Segment implements AutoCloseable {
             preparedVectors = end;
         }
         if (!isInFirstPage(preparedVectors)) {
+            // Now, so that the writer has no zeros to write while its helper holds the file.
+            prepareColumns((preparedVectors - vectorOffset) / layout.strideBytes());
             nextPage.want(preparedVectors, file.endOfPage(preparedVectors, pageBytes));
         }
     }
@@ -215,9 +217,9 @@ public final class Segment implements AutoCloseable {
         return offset / MappedFile.HUGE_PAGE_BYTES == vectorOffset / MappedFile.HUGE_PAGE_BYTES;
     }
 
-    private void prepareAhead(int row) {
-        int ahead = Math.max(SegmentLayout.ROW_MULTIPLE, WRITE_AHEAD_BYTES / layout.strideBytes());
-        int end = (int) Math.min(layout.rowCapacity(), (long) row + ahead);
+    private void prepareColumns(long endRow) {
+        int row = preparedRows;
+        int end = Math.clamp(endRow, row, layout.rowCapacity());
         zeroColumn(layout.idOffset(), SegmentLayout.ID_BYTES, row, end);
         zeroColumn(versionOffset, Long.BYTES, row, end);
         zeroColumn(createdAtOffset, Long.BYTES, row, end);
@@ -241,7 +243,11 @@ public final class Segment implements AutoCloseable {
     @HotPath
     void writeVectors(int row, ByteBuffer rows) {
         prepareVectors(row + rows.remaining() / layout.strideBytes(), MappedFile.HUGE_PAGE_BYTES);
-        file.write(rows, vectorOffset(row));
+        if (nextPage.isPending()) {
+            file.store(rows, vectorOffset(row));
+        } else {
+            file.write(rows, vectorOffset(row));
+        }
     }
 
     /** Fills the fixed columns of an unpublished row. Writer only, after {@link #prepareRow}. */

@@ -161,6 +161,43 @@ class SegmentTest {
         }
     }
 
+    @Test
+    void theColumnsOfAPageAreReadyBeforeItsHelperTakesTheFile() {
+        try (Segment segment = fullOfOnes()) {
+            int lastRow = (int) ((2 * HUGE - LAYOUT.vectorOffset()) / STRIDE) - 1;
+            segment.writePoint(lastRow, 1, 1, 1, 1);
+
+            segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
+
+            assertThat(asked).hasSize(1);
+            assertThat(segment.version(lastRow)).isZero();
+        }
+    }
+
+    @Test
+    void vectorsNeedNoWriteToTheFileWhileItsHelperMayHoldIt() {
+        try (Segment segment = fullOfOnes()) {
+            segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
+            byte[] rows = new byte[100 * STRIDE];
+            new Random(103).nextBytes(rows);
+
+            // A channel refuses a thread that is interrupted.
+            Thread.currentThread().interrupt();
+            try {
+                segment.writeVectors(
+                        3_000, ByteBuffer.allocateDirect(rows.length).put(rows).flip());
+                segment.prepareRow(3_099);
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+
+            assertThat(segment.memory()
+                            .asSlice(segment.vectorOffset(3_000), rows.length)
+                            .toArray(JAVA_BYTE))
+                    .isEqualTo(rows);
+        }
+    }
+
     private Segment fullOfOnes() {
         Segment segment = Segment.create(directory.resolve("segment"), LAYOUT, 0, asked::add);
         segment.memory().asSlice(LAYOUT.vectorOffset()).fill((byte) 1);
