@@ -319,6 +319,7 @@ public final class CheckpointCopy {
 
     private static void copy(StoreSection store, Path collections, StoreImage target, Target to) throws IOException {
         BlockChecksums reader = new BlockChecksums();
+        WriteBehind disk = new WriteBehind(to.files());
         StoreImage source = store.image(collections);
         Files.createDirectories(target.directory());
         for (int file = 0; file < source.fileCount(); file++) {
@@ -334,7 +335,7 @@ public final class CheckpointCopy {
                                 "CRC32C 0x" + Integer.toHexString(store.checksums()[file][block]) + " of the block",
                                 "0x" + Integer.toHexString(actual));
                     }
-                    to.files().writeAt(path, reader.bytes(), offset);
+                    disk.writeAt(path, reader.bytes(), offset);
                     to.steps().reached(CheckpointStep.COPIED_BLOCK);
                 }
             }

@@ -43,6 +43,7 @@ final class IncomingSnapshot {
     private final SnapshotLayout layout;
     private final CheckpointDirectory directory;
     private final SnapshotWorker worker;
+    private final WriteBehind disk;
     private final CheckpointStep.Listener steps;
     private final BitSet present;
     /** What is present or on its way to the disk. */
@@ -73,6 +74,7 @@ final class IncomingSnapshot {
                 sent.groupId(), sent.index(), sent.term(), sent.membership(), sent.state(), List.copyOf(here));
         this.directory = directory;
         this.worker = worker;
+        this.disk = new WriteBehind(directory.files());
         this.steps = steps;
         this.present = new BitSet(layout.blocks());
         this.taken = new BitSet(layout.blocks());
@@ -353,7 +355,7 @@ final class IncomingSnapshot {
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        directory.files().writeAt(path, bytes, fileOffset(i));
+        disk.writeAt(path, bytes, fileOffset(i));
     }
 
     /** An id map and a graph that were made here of an earlier snapshot of the index may name other rows. */

@@ -5,13 +5,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** A disk that has no room from the n-th write on: half of what is written then, and an exception. */
+/** A disk that has no room from the n-th write on: half of what is written then, and an exception. It counts what waits for a force. */
 final class FullDisk implements CheckpointFiles {
     private final CheckpointFiles platform = new PlatformCheckpointFiles();
     private long room;
     private long refused;
+    private final Map<Path, Long> unforced = new HashMap<>();
+    private long mostUnforcedBytes;
+    private volatile boolean refusesForces;
 
     /**
      * @param writes that have room
@@ -27,6 +32,22 @@ final class FullDisk implements CheckpointFiles {
 
     synchronized long refused() {
         return refused;
+    }
+
+    /** As a disk that finds out only when it is to keep the bytes. */
+    void refuseForces() {
+        refusesForces = true;
+    }
+
+    /** Returns the most bytes of blocks that were written and not forced by their name, at any time. */
+    synchronized long mostUnforcedBytes() {
+        return mostUnforcedBytes;
+    }
+
+    private synchronized void countWritten(Path file, long bytes) {
+        unforced.merge(file, bytes, Long::sum);
+        mostUnforcedBytes =
+                Math.max(mostUnforcedBytes, unforced.values().stream().reduce(0L, Long::sum));
     }
 
     private synchronized boolean takesRoom() {
@@ -70,6 +91,7 @@ final class FullDisk implements CheckpointFiles {
             platform.writeAt(file, bytes.duplicate().limit(bytes.position() + bytes.remaining() / 2), position);
             throw full();
         }
+        countWritten(file, bytes.remaining());
         platform.writeAt(file, bytes, position);
     }
 
@@ -79,7 +101,11 @@ final class FullDisk implements CheckpointFiles {
     }
 
     @Override
-    public void force(Path file) throws IOException {
+    public synchronized void force(Path file) throws IOException {
+        if (refusesForces) {
+            throw full();
+        }
+        unforced.remove(file);
         platform.force(file);
     }
 
