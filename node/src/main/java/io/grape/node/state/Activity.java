@@ -14,8 +14,8 @@ public final class Activity {
 
     private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** So many points in batches within a window are the beginning of bulk writes, which the journal would tell a window later. */
-    private static final int BULK_POINTS = 256;
+    /** So many points in batches within a window, more than a core links in one, are the beginning of bulk writes, which the journal would tell a window later. */
+    private static final int BULK_POINTS = 64;
 
     private static final long BULK_LASTS_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SEARCHED_LASTS_NS = TimeUnit.SECONDS.toNanos(1);

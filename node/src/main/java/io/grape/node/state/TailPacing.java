@@ -84,13 +84,15 @@ public final class TailPacing implements LinkingPace {
                 return false;
             }
             boolean isBatch = points >= LEAST_BATCH;
-            if (!activity.isBulk()) {
-                activity.letIn(isBatch ? points : 0);
-                return false;
-            }
             long linked = collection.indexedRows();
             boolean isLong = collection.tailBytes() > 2 * searchedBytes;
-            if (isLong
+            if (!activity.isBulk()) {
+                activity.letIn(isBatch ? points : 0);
+                if (!activity.isBulk()) {
+                    return false;
+                }
+                // Bulk writes begin with this batch, and the next one waits for it.
+            } else if (isLong
                     ? linked < openAtLinked && !isTrickle(points)
                     : isBatch && (isStoring(collection) || isTooSoon())) {
                 return true;

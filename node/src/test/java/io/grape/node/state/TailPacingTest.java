@@ -169,7 +169,7 @@ class TailPacingTest {
             while (rows < 4_000 && !gate.mustWait(points, 100)) {
                 rows += 100;
             }
-            assertThat(rows).as("before the journal has seen any").isEqualTo(400);
+            assertThat(rows).as("before the journal has seen any").isEqualTo(100);
             fill(points, dimension, 0, rows);
             for (long pointsPerSecond : new long[] {1_000, 2_000, 4_000}) {
                 int before = rows;
