@@ -1,7 +1,6 @@
 package io.grape.node.checkpoint;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.node.state.Catalog;
 import io.grape.node.state.NoStore;
 import io.grape.node.state.StateMachine;
 import io.grape.raft.journal.GroupLog;
@@ -25,9 +24,7 @@ final class CheckpointAgent implements Agent {
     private final State state;
     private final Checkpointer checkpointer;
     private final StoreRenewals renewals;
-    /** The files of the old store go with the checkpoint that names the new one. */
-    private final Runnable renewed;
-
+    private final LeavingStores leaving;
     private final ApplyHold hold;
     private final CheckpointPolicy policy;
     private final LongSupplier journalPosition;
@@ -40,9 +37,15 @@ final class CheckpointAgent implements Agent {
     private long lastNs;
     private boolean applying;
 
-    CheckpointAgent(Agent apply, State state, Checkpointer checkpointer, StoreRenewals renewals, Setting setting) {
+    CheckpointAgent(
+            Agent apply,
+            State state,
+            Checkpointer checkpointer,
+            StoreRenewals renewals,
+            LeavingStores leaving,
+            Setting setting) {
         this.renewals = renewals;
-        this.renewed = checkpointer::request;
+        this.leaving = leaving;
         this.apply = apply;
         this.state = state;
         this.checkpointer = checkpointer;
@@ -73,14 +76,13 @@ final class CheckpointAgent implements Agent {
         takeArrived();
         // What throws half way through an entry leaves a state of no index.
         applying = true;
-        Catalog before = state.machine().catalog();
         int work = apply();
         applying = false;
-        if (state.machine().catalog().lacksAnyOf(before)) {
+        if (leaving.poll() > 0) {
             // Whoever drops a collection may need its room, and its files go with a checkpoint.
             checkpointer.request();
         }
-        return work + renewals.doWork(renewed) + captureIfDue();
+        return work + renewals.doWork() + captureIfDue();
     }
 
     private int apply() throws Exception {
@@ -99,7 +101,8 @@ final class CheckpointAgent implements Agent {
         long nowNs = clock.nanoTime();
         boolean due = policy.isDue(index - lastIndex, journalPosition.getAsLong() - lastPosition, nowNs - lastNs)
                 || (checkpointer.isRequested() && index > checkpointer.newestIndex());
-        if (!due || !checkpointer.isIdle()) {
+        // A checkpoint would leave the files of an open store, and without more entries none would follow.
+        if (!due || !checkpointer.isIdle() || !leaving.isEmpty()) {
             return 0;
         }
         capture(index, nowNs);
@@ -151,6 +154,7 @@ final class CheckpointAgent implements Agent {
         }
         // The log has begun anew already: there is no entry any more that the state before it ends with.
         takeArrived();
+        leaving.awaitAll();
         long index = state.applied().get();
         if (index > lastIndex) {
             capture(index, clock.nanoTime());

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CheckpointResources implements AutoCloseable {
     /** Checkpoints that are written at a time; as many are verified. */
-    private static final int AT_A_TIME = 4;
+    static final int AT_A_TIME = 4;
 
     private static final long IDLE_S = 5;
 

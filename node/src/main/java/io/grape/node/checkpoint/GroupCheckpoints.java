@@ -28,6 +28,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     private final Setup setup;
     private final @Nullable Checkpoint recovered;
     private final StoreRenewals renewals;
+    private final LeavingStores leaving;
     private final Checkpointer checkpointer;
     private final CheckpointVerifier verification;
     private final SnapshotWorker worker;
@@ -96,12 +97,9 @@ public final class GroupCheckpoints implements AutoCloseable {
         recovered = recovery.recover(
                 setup.machine(), setup.log(), settings.hasPeers() ? index -> beginAnew(setup, index) : null);
         verification = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
-        renewals = new StoreRenewals(
-                setup.machine(),
-                setup.opener(),
-                directory,
-                settings.clock(),
-                settings.shared().writers());
+        leaving = new LeavingStores(settings.shared().writers());
+        setup.machine().disposeBy(leaving);
+        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, settings.clock(), leaving);
         checkpointer = new Checkpointer(
                 new CheckpointWriter(directory, verification, settings.steps(), setup.journal()::writtenPosition),
                 renewals::directories,
@@ -201,6 +199,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 new CheckpointAgent.State(setup.machine(), members, setup.log(), applied),
                 checkpointer,
                 renewals,
+                leaving,
                 new CheckpointAgent.Setting(
                         setup.settings().policy(),
                         setup.journal()::writtenPosition,
@@ -234,6 +233,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     public void close() {
         closed = true;
         checkpointer.close();
+        leaving.awaitAll();
         snapshots.closeStream();
         worker.close();
         receiver.close();

@@ -7,12 +7,9 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreStats;
 import io.grape.vectors.StoreRenewal;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.priority.AwaitedTask;
 import io.grape.vectors.segment.StoreManifest;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives back the room of replaced and deleted points. Where two of three rows of a collection are dead, what lives is copied into a store
  * beside it ({@link StoreRenewal}), a few rows between two batches of entries ({@link CopyPace}), and searched through a graph of its own by the time that it takes
- * the place of the first. Another thread closes the first, because that waits for its searches and for the builder of its graph; its files go with
+ * the place of the first. Another thread closes the first ({@link LeavingStores}); its files go with
  * the checkpoint after that.
  *
  * <p>Each replica does so when it gets to it: stores of the same points hash alike, and answer alike but for what a graph leaves out. A process that
@@ -58,23 +55,23 @@ final class StoreRenewals {
     private final StoreOpener opener;
     private final CheckpointDirectory directory;
     private final NanoClock clock;
-    private final Executor closer;
+    private final LeavingStores leaving;
     private @Nullable Renewal going;
     private long nextNs;
     private long restsUntilNs;
     private volatile @Nullable String making;
-    /** Directory of a replaced store that is not closed yet: the builder of its graph may still make files there. */
-    private volatile @Nullable String leaving;
-
-    private @Nullable AwaitedTask<Boolean> closing;
 
     private record Renewal(
             int collectionId, MappedStore from, MappedStore into, StoreRenewal copy, CopyPace pace, long beganNs) {}
 
-    /** @param closer closes stores that were replaced */
+    /** @param leaving takes the stores that the machine discards */
     StoreRenewals(
-            StateMachine machine, StoreOpener opener, CheckpointDirectory directory, NanoClock clock, Executor closer) {
-        this.closer = closer;
+            StateMachine machine,
+            StoreOpener opener,
+            CheckpointDirectory directory,
+            NanoClock clock,
+            LeavingStores leaving) {
+        this.leaving = leaving;
         this.machine = machine;
         this.opener = opener;
         this.directory = directory;
@@ -93,38 +90,20 @@ final class StoreRenewals {
         }
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped) {
-                names.add(directoryName(mapped));
+                names.add(mapped.directoryName());
             }
         }
         // Last: a store is named here before it leaves the catalog.
-        String left = leaving;
-        if (left != null) {
-            names.add(left);
-        }
+        names.addAll(leaving.directories());
         return names;
     }
 
-    private static String directoryName(MappedStore store) {
-        return store.points().directory().getFileName().toString();
-    }
-
-    /**
-     * Does a little of what is due, between two entries.
-     *
-     * @param renewed told when a store has taken the place of another, and that one is closed
-     */
-    int doWork(Runnable renewed) {
-        if (closing != null) {
-            if (!closing.isDone()) {
-                return 0;
-            }
-            awaitClosing();
-            renewed.run();
-            return 1;
-        }
+    /** Does a little of what is due, between two entries. */
+    int doWork() {
         long nowNs = clock.nanoTime();
         Renewal current = going;
-        if (current == null && nowNs - nextNs < 0) {
+        // A copy might get the name of a store that has not been closed yet.
+        if (current == null && (nowNs - nextNs < 0 || !leaving.isEmpty())) {
             return 0;
         }
         try {
@@ -202,7 +181,9 @@ final class StoreRenewals {
         }
         current.copy().finish();
         current.from().copiedBy(null);
-        changeOver(collection, current);
+        machine.renew(collection, current.into());
+        going = null;
+        making = null;
         restsUntilNs = nowNs + REST_NS;
         LOG.info(
                 "room of dead rows is given back with the next checkpoint collection={} rows={} ms={}",
@@ -212,44 +193,14 @@ final class StoreRenewals {
         return 1;
     }
 
-    private void changeOver(Collection collection, Renewal done) {
-        leaving = directoryName(done.from());
-        machine.renew(collection, done.into());
-        going = null;
-        making = null;
-        Runnable rest = done.from().beginDiscard();
-        closing = new AwaitedTask<>(() -> {
-            rest.run();
-            return true;
-        });
-        closer.execute(closing);
-    }
-
-    private void awaitClosing() {
-        if (closing == null) {
-            return;
-        }
-        try {
-            closing.join();
-        } catch (CompletionException ex) {
-            if (!(ex.getCause() instanceof VectorsException known)) {
-                throw ex;
-            }
-            LOG.warn("a replaced store is not closed directory={} text=\"{}\"", leaving, known.getMessage());
-        } finally {
-            closing = null;
-            leaving = null;
-        }
-    }
-
-    /** Gives up what is half done, and waits until a replaced store is closed; their files go with the next checkpoint. */
+    /** Gives up what is half done; its files go with the next checkpoint. */
     void giveUp() {
-        awaitClosing();
         Renewal current = going;
         going = null;
         if (current != null) {
             current.from().copiedBy(null);
-            current.into().discard();
+            leaving.announce(current.into());
+            leaving.discard(current.into());
         }
         making = null;
     }

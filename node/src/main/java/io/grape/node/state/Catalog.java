@@ -49,12 +49,6 @@ public final class Catalog {
         return byId.size();
     }
 
-    /** Returns whether a collection of an earlier moment is gone. Costs nothing if there was no change. */
-    @SuppressWarnings("ReferenceEquality") // a change makes a new one
-    public boolean lacksAnyOf(Catalog earlier) {
-        return earlier != this && earlier.all.stream().anyMatch(collection -> byId(collection.id()) == null);
-    }
-
     /** Returns the live points of all collections. */
     public long points() {
         long points = 0;

@@ -190,6 +190,11 @@ public final class MappedStore implements CollectionStore {
         beginDiscard().run();
     }
 
+    /** Returns the name of its directory within that of the group. Any thread. */
+    public String directoryName() {
+        return store.directory().getFileName().toString();
+    }
+
     /** See {@link PointStore#beginDiscard}. Writer only. */
     public Runnable beginDiscard() {
         budget.remove(store);

@@ -55,6 +55,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private volatile long catalogRevision;
 
     private long index;
+    private StoreDisposal disposal = StoreDisposal.AT_ONCE;
 
     /**
      * @param stores         makes the stores of new collections
@@ -75,6 +76,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         this.writes = new ClientWrites(new ClientTable(maxClients), replies);
         this.maxCollections = maxCollections;
         commands.bind(new StateRows(this::catalog, writes));
+    }
+
+    /** Leaves to somebody else the stores that are dropped or replaced. Before the apply agent runs. */
+    public void disposeBy(StoreDisposal other) {
+        disposal = other;
     }
 
     /** Returns the collections as of the last applied entry. Any thread. */
@@ -120,7 +126,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /**
-     * Takes the state of an index in place of what there is, and closes the stores that it replaces. Thread: the apply
+     * Takes the state of an index in place of what there is, and discards the stores that it replaces. Thread: the apply
      * agent's, or before it runs.
      *
      * @param appliedIndex last entry that is part of the state
@@ -134,6 +140,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             next = next.with(found.on(opened.apply(found.id())));
         }
         List<Collection> replaced = catalog.all();
+        replaced.forEach(collection -> disposal.announce(collection.store()));
         expected.close();
         version = 2 * appliedIndex - 1;
         writes.effects().reset(appliedIndex);
@@ -143,7 +150,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         catalog = next;
         catalogRevision = StateCodec.catalogRevision(state);
         version = 2 * appliedIndex;
-        replaced.forEach(collection -> collection.store().discard());
+        replaced.forEach(collection -> disposal.discard(collection.store()));
         commands.loaded();
     }
 
@@ -326,7 +333,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             writes.finishRefused(window, ErrorCode.UNKNOWN_COLLECTION);
             return;
         }
-        remove(collection);
+        discard(collection, catalog.without(collection));
         catalogRevision = index;
         writes.finish(window, 1);
     }
@@ -353,16 +360,16 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         writes.finish(window, 1);
     }
 
-    /** Has a store that holds the same points take the place of a collection's, which the caller closes. Thread: the apply agent's, between entries. */
+    /** Has a store that holds the same points take the place of a collection's, which is discarded. Thread: the apply agent's, between entries. */
     public void renew(Collection collection, CollectionStore store) {
-        catalog = catalog.with(CollectionShape.of(collection).on(store));
-        expected.forget(collection.id());
+        discard(collection, catalog.with(CollectionShape.of(collection).on(store)));
     }
 
-    private void remove(Collection collection) {
-        catalog = catalog.without(collection);
+    private void discard(Collection collection, Catalog next) {
+        disposal.announce(collection.store());
+        catalog = next;
         expected.forget(collection.id());
-        collection.store().discard();
+        disposal.discard(collection.store());
     }
 
     /** A data group learns of the collections: those that it does not have are made, those that are gone are removed. */
@@ -374,7 +381,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         told.collections().forEach(shape -> live.add(shape.id()));
         for (Collection collection : catalog.all()) {
             if (!live.contains(collection.id())) {
-                remove(collection);
+                discard(collection, catalog.without(collection));
             }
         }
         Catalog next = catalog.renamed(told.collections());

@@ -144,6 +144,27 @@ class GroupCheckpointsTest {
     }
 
     @Test
+    void entriesGoOnWhileADroppedStoreIsClosedAndTheCheckpointThatTakesItsFilesWaits() throws Exception {
+        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(1, 0), Replica.SEGMENT_ROWS)) {
+            Replica replica = cluster.start(1);
+            cluster.createCollection("a");
+            cluster.write(1, 0, 10);
+            cluster.run("a checkpoint", () -> newest(cluster) == replica.applied());
+
+            Runnable release = replica.holdUpWriters();
+            long taken = replica.checkpoints().counters().taken();
+
+            cluster.drop(1);
+            cluster.createCollection("b");
+            release.run();
+
+            cluster.run("the files gone", () -> !stores(cluster).contains("1"));
+            cluster.stop(1);
+            assertThat(replica.checkpoints().counters().taken()).isEqualTo(taken + 1);
+        }
+    }
+
+    @Test
     void withoutACheckpointEverythingIsReplayed() throws Exception {
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(1_000_000, 0), Replica.SEGMENT_ROWS)) {
             cluster.start(1);

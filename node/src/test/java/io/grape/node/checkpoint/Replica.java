@@ -30,6 +30,7 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.VectorShape;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
@@ -44,6 +45,7 @@ final class Replica implements AutoCloseable {
     private final Journal journal;
     private final StateMachine machine;
     private final InboundRing inbound = new InboundRing(1024, 4 << 20);
+    private final CheckpointResources shared;
     private final GroupCheckpoints checkpoints;
     private final RaftGroup group;
     private final Sequence applied;
@@ -62,6 +64,7 @@ final class Replica implements AutoCloseable {
 
     Replica(int nodeId, Parts parts, CheckpointFiles files, CheckpointStep.Listener steps) {
         this.nodeId = nodeId;
+        this.shared = new CheckpointResources(parts.cluster().sending(), "test-" + nodeId);
         Path directory = parts.directory();
         JournalConfig config = JournalConfig.defaults(directory.resolve("journal"), nodeId, 0)
                 .withSizes(1 << 20, 1 << 19, 1 << 18)
@@ -90,7 +93,7 @@ final class Replica implements AutoCloseable {
                             Membership.ofVoters(parts.members()),
                             new GroupCheckpoints.Settings(
                                     parts.policy(),
-                                    new CheckpointResources(parts.cluster().sending(), "test-" + nodeId),
+                                    shared,
                                     parts.members().size() > 1,
                                     parts.cluster()::nowNs,
                                     thrown -> failure.compareAndSet(null, thrown),
@@ -162,6 +165,19 @@ final class Replica implements AutoCloseable {
     /** From now on the apply thread does not get to its next turn. */
     void holdUpApply() {
         applyIsLate = true;
+    }
+
+    /** Waits for the threads that write checkpoints and close stores, and keeps them busy until the result is run. */
+    Runnable holdUpWriters() {
+        Phaser all = new Phaser(CheckpointResources.AT_A_TIME + 1);
+        for (int i = 0; i < CheckpointResources.AT_A_TIME; i++) {
+            shared.writers().execute(() -> {
+                all.arriveAndAwaitAdvance();
+                all.arriveAndAwaitAdvance();
+            });
+        }
+        all.arriveAndAwaitAdvance();
+        return all::arrive;
     }
 
     void turnPipeline() throws Exception {

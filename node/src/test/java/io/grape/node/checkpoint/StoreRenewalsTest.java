@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.request.Requests;
 import io.grape.node.state.MappedStore;
+import io.grape.node.state.NoStore;
 import io.grape.node.state.Shapes;
 import io.grape.node.state.StateMachine;
 import io.grape.vectors.PointStore;
@@ -39,6 +40,7 @@ class StoreRenewalsTest {
     Path home;
 
     private final Queue<Runnable> closer = new ArrayDeque<>();
+    private final LeavingStores leaving = new LeavingStores(closer::add);
     private final UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
     private Executor idMapMaker = Runnable::run;
     private StateMachine machine;
@@ -47,7 +49,7 @@ class StoreRenewalsTest {
     /** Begins where a store's own clock is, by which it knows when it was scrolled. */
     private long nowNs;
 
-    private int checkpointsAskedFor;
+    private int storesClosed;
 
     @BeforeEach
     void fillAStoreWithDeadRows() {
@@ -77,12 +79,14 @@ class StoreRenewalsTest {
                         new PlatformCheckpointFiles(),
                         CheckpointStep.Listener.NONE),
                 () -> nowNs,
-                closer::add);
+                leaving);
+        machine.disposeBy(leaving);
     }
 
     @AfterEach
     void close() {
         renewals.giveUp();
+        leaving.awaitAll();
         machine.close();
     }
 
@@ -103,13 +107,39 @@ class StoreRenewalsTest {
     void theFilesOfAReplacedStoreStayUntilAnotherThreadHasClosedIt() {
         turn(TURNS);
         assertThat(renewals.directories()).containsExactlyInAnyOrder("1", "1~" + WRITES);
-        assertThat(checkpointsAskedFor).isZero();
+        assertThat(storesClosed).isZero();
         assertThatThrownBy(this::openFirstAgain).hasMessageContaining("in use");
 
         closer.remove().run();
         turn(TURNS);
         assertThat(renewals.directories()).containsExactly("1~" + WRITES);
-        assertThat(checkpointsAskedFor).isOne();
+        assertThat(storesClosed).isOne();
+        openFirstAgain();
+    }
+
+    @Test
+    void aDroppedStoreIsLeftToAnotherThreadToo() {
+        Requests drop = new Requests().drop(1, 2, 1);
+        machine.apply(2, EntryType.COMMAND.value(), drop.buffer(), 0, drop.length());
+
+        assertFirstIsClosedByAnotherThread();
+    }
+
+    @Test
+    void soIsOneThatASnapshotReplaces() {
+        machine.load(9, machine.save(), _ -> NoStore.INSTANCE);
+
+        assertFirstIsClosedByAnotherThread();
+    }
+
+    private void assertFirstIsClosedByAnotherThread() {
+        turn(1);
+        assertThat(renewals.directories()).containsExactly("1");
+        assertThatThrownBy(this::openFirstAgain).hasMessageContaining("in use");
+
+        closer.remove().run();
+        turn(1);
+        assertThat(renewals.directories()).isEmpty();
         openFirstAgain();
     }
 
@@ -117,6 +147,7 @@ class StoreRenewalsTest {
     void whoGivesUpClosesAReplacedStoreThatNobodyHasComeTo() {
         turn(TURNS);
         renewals.giveUp();
+        leaving.awaitAll();
         assertThat(renewals.directories()).containsExactly("1~" + WRITES);
         openFirstAgain();
         closer.remove().run();
@@ -162,7 +193,8 @@ class StoreRenewalsTest {
     private void turn(int times) {
         for (int i = 0; i < times; i++) {
             nowNs += TURN_NS;
-            renewals.doWork(() -> checkpointsAskedFor++);
+            storesClosed += leaving.poll();
+            renewals.doWork();
         }
     }
 
