@@ -15,6 +15,7 @@ import io.grape.client.NodeStatus;
 import io.grape.client.PointBatch;
 import io.grape.client.WriteResult;
 import io.grape.codecs.sbe.Metric;
+import io.grape.node.checkpoint.CheckpointCopy;
 import io.grape.node.demo.cluster.Await;
 import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The follower's process is paused and goes on, so that what is measured is data in flight; or it is stopped and started, so that the
  * start of a JVM is part of it.
+ *
+ * <p>Two more things that move as many bytes follow: a backup of the leader, and the drop of the collection.
  *
  * <p>Checkpoints are taken all the time, so what taking one costs is part of every row.
  */
@@ -145,9 +148,6 @@ public final class InstallBenchmark {
         int follower = leader % NODES + 1;
         OpenLoop arrivals = arrivals(collection);
         arrivals.until(after(settings.seconds() / 2)); // warms everything up
-        Report report = new Report("Snapshot install under traffic", COLUMNS);
-        Outcome before = row(report, "before", leader, () -> arrivals.until(after(settings.seconds())));
-        Baseline usual = new Baseline(before.millis(99), before.stolenPercent()).explainIn(report);
 
         leave(follower);
         long stoppedAt = status(leader).lastIndex();
@@ -159,6 +159,11 @@ public final class InstallBenchmark {
         });
         awaitLinked(leader);
         arrivals.until(after(4)); // the log is compacted behind it
+
+        // Only now: young JVMs have a tail of their own, beside which anything would look flat.
+        Report report = new Report("Snapshot install under traffic", COLUMNS);
+        Outcome before = row(report, "before", leader, () -> arrivals.until(after(settings.seconds())));
+        Baseline usual = new Baseline(before.millis(99), before.stolenPercent()).explainIn(report);
         comeBack(follower);
         Outcome during = row(
                 report,
@@ -169,6 +174,8 @@ public final class InstallBenchmark {
 
         Transfer transfer = Objects.requireNonNull(transfer(follower));
         double copyMibPerSecond = plainCopy(cluster.dataDirectory(leader).resolve("collections"), home.resolve("copy"));
+        backUp(report, arrivals, leader, home.resolve("backup"));
+        drop(report, collection, leader);
         return report.facts(Machine.describe(home))
                 .fact("nodes", NODES + " processes on this machine, policy force")
                 .fact("writes", settings.perSecond() + "/s, open loop, one point of " + DIMENSION + " components each")
@@ -187,6 +194,27 @@ public final class InstallBenchmark {
                                 + "files: " + text(copyMibPerSecond, "MiB/s"))
                 .fact("p99 during / before", text(usual.ratioOf(during.millis(99)), "(bar: 2)"))
                 .fact("p99 after / before", text(usual.ratioOf(later.millis(99)), ""));
+    }
+
+    /** Copies the leader's checkpoint to the disk that the nodes are on. */
+    private void backUp(Report report, OpenLoop arrivals, int leader, Path target) {
+        CompletableFuture<?> copied =
+                CompletableFuture.runAsync(() -> CheckpointCopy.copy(cluster.dataDirectory(leader), target, null));
+        row(report, "while a backup is taken", leader, () -> arrivals.until(copied::isDone));
+        copied.join();
+    }
+
+    /** Writes go to another collection. The files of this one are deleted behind the next checkpoint, of which the row has several. */
+    private void drop(Report report, CollectionInfo collection, int leader) {
+        CollectionInfo other = client.createCollection("others", DIMENSION, Metric.EUCLIDEAN);
+        write(other, 0, 1);
+        CompletableFuture<?> dropped = CompletableFuture.runAsync(() -> client.dropCollection(collection.name()));
+        row(
+                report,
+                "while the points are dropped",
+                leader,
+                () -> arrivals(other).run(settings.seconds()));
+        dropped.join();
     }
 
     /** Writes of a few points over and over, so that this traffic does not make the data grow. */

@@ -2,6 +2,7 @@ package io.grape.benchmarks.chaos.nodes;
 
 import io.grape.benchmarks.chaos.network.Network;
 import io.grape.benchmarks.cluster.Directories;
+import io.grape.benchmarks.process.Program;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.Hosts;
 import io.grape.node.demo.cluster.LocalCluster;
@@ -214,11 +215,12 @@ public final class ChaosCluster implements AutoCloseable {
 
     private void signal(int node, String name) throws IOException {
         try {
-            new ProcessBuilder("kill", "-" + name, Long.toString(cluster.pid(node)))
-                    .start()
-                    .waitFor();
-        } catch (InterruptedException wakeUp) {
-            Thread.currentThread().interrupt();
+            Program.run("kill", "-" + name, Long.toString(cluster.pid(node)));
+        } catch (IOException refused) {
+            // A node may have ended by itself, which its log is asked for.
+            if (cluster.isRunning(node)) {
+                throw refused;
+            }
         }
     }
 
