@@ -18,14 +18,16 @@ import java.util.random.RandomGenerator;
 final class Conductor {
     private static final int SLOW_FORCE_US = 50_000;
 
-    /** So slow that a power cut meets it before it ends. */
-    private static final int STUCK_FORCE_US = 400_000;
+    /** Longer than the node lives, however long a busy machine takes to end those before it. */
+    private static final int STUCK_FORCE_US = Integer.MAX_VALUE;
 
     private static final int SLOW_CLOCK_PER_MILLE = 100;
     private static final int LARGE_POINTS = 64;
     private static final int CLOCK_JUMP_MS = 20_000;
-    private static final Duration UNFORCED = Duration.ofMillis(500);
-    private static final long ACKNOWLEDGED_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Enough for an election, and for a client to ask again. */
+    private static final Duration NEXT_WRITE = Duration.ofSeconds(5);
+
+    private static final Duration ACKNOWLEDGED = Duration.ofMillis(100);
 
     private final ChaosCluster cluster;
     private final GrapeClient client;
@@ -151,19 +153,24 @@ final class Conductor {
             }
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(100, 300)));
-        victims.forEach(node -> cluster.faults(node).forceDelayUs(count > 1 ? STUCK_FORCE_US : SLOW_FORCE_US));
+        awaitAcknowledgement(NEXT_WRITE); // those who were cut off may have led
+        victims.forEach(node -> cluster.faults(node).forceDelayUs(STUCK_FORCE_US));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(5, 50)));
-        cluster.awaitUnforced(first, UNFORCED);
-        long writtenNs = System.nanoTime();
-        while (shared.lastWriteNs() < writtenNs && System.nanoTime() - writtenNs < ACKNOWLEDGED_NS) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        cluster.awaitUnforced(first, NEXT_WRITE);
+        awaitAcknowledgement(ACKNOWLEDGED);
         victims.forEach(node -> cluster.processes().kill(node));
         int lost = 0;
         for (int node : victims) {
             lost += cluster.cutPower(node, episode.keepsSome(), random);
         }
         return lost + " sectors lost" + (episode.keepsSome() ? ", some kept" : "");
+    }
+
+    private void awaitAcknowledgement(Duration timeout) {
+        long beginNs = System.nanoTime();
+        while (shared.lastWriteNs() < beginNs && System.nanoTime() - beginNs < timeout.toNanos()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 
     /** Files take their blocks ahead of need, and the small points of the clients might never ask for another. */

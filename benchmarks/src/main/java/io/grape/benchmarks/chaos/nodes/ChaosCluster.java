@@ -27,7 +27,7 @@ public final class ChaosCluster implements AutoCloseable {
     public static final List<String> SHORT_LIVED =
             List.of("-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    private static final long LOOK_NS = 1_000_000;
+    private static final long LOOK_NS = 10_000_000;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final LocalCluster cluster;

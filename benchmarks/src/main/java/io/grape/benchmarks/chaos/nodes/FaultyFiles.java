@@ -96,9 +96,10 @@ final class FaultyFiles implements FileOps {
         @Override
         public void force() throws IOException {
             long before = writes.added();
-            int delayUs = faults.forceDelayUs();
-            if (delayUs > 0) {
-                LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(delayUs));
+            long endNs = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(faults.forceDelayUs());
+            // The pipeline wakes this thread for its work, and may end a single wait at once.
+            while (endNs - System.nanoTime() > 0) {
+                LockSupport.parkNanos(endNs - System.nanoTime());
             }
             file.force();
             writes.forced(before);
