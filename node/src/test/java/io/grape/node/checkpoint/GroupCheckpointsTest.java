@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,14 +146,16 @@ class GroupCheckpointsTest {
 
     @Test
     void entriesGoOnWhileADroppedStoreIsClosedAndTheCheckpointThatTakesItsFilesWaits() throws Exception {
+        // Not the node's counter, which follows only after a checkpoint has become the newest.
+        AtomicInteger written = new AtomicInteger();
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(1, 0), Replica.SEGMENT_ROWS)) {
-            Replica replica = cluster.start(1);
+            Replica replica =
+                    cluster.start(1, step -> written.addAndGet(step == CheckpointStep.MANIFEST_DURABLE ? 1 : 0));
             cluster.createCollection("a");
             cluster.write(1, 0, 10);
-            cluster.run("a checkpoint", () -> newest(cluster) == replica.applied());
-
+            cluster.run("a checkpoint", () -> replica.checkpoints().counters().lastIndex() == replica.applied());
             Runnable release = replica.holdUpWriters();
-            long taken = replica.checkpoints().counters().taken();
+            int before = written.get();
 
             cluster.drop(1);
             cluster.createCollection("b");
@@ -160,7 +163,20 @@ class GroupCheckpointsTest {
 
             cluster.run("the files gone", () -> !stores(cluster).contains("1"));
             cluster.stop(1);
-            assertThat(replica.checkpoints().counters().taken()).isEqualTo(taken + 1);
+            assertThat(written).hasValue(before + 1);
+        }
+    }
+
+    @Test
+    void aStoreThatHasLeftAsksForTheCheckpointThatTakesItsFiles() throws Exception {
+        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(1_000_000, 0), Replica.SEGMENT_ROWS)) {
+            cluster.start(1);
+            cluster.createCollection("a");
+            assertThat(stores(cluster)).containsExactly("1");
+
+            cluster.drop(1);
+
+            cluster.run("the files gone", () -> stores(cluster).isEmpty());
         }
     }
 

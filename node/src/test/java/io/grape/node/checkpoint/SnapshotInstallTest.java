@@ -115,6 +115,10 @@ class SnapshotInstallTest {
             int follower = follower(cluster);
             cluster.kill(follower);
             writePast(cluster, 2000);
+            // Checkpoints are written beside the entries, and may be far behind them.
+            cluster.run(
+                    "a late snapshot",
+                    () -> leaderOf(cluster).checkpoints().snapshots().index() > 1000);
             Replica late = cluster.start(follower, step -> {
                 if (step == CheckpointStep.INSTALLED) {
                     cluster.at(follower).holdUpApply();
@@ -122,8 +126,9 @@ class SnapshotInstallTest {
             });
             cluster.run("the install", () -> late.checkpoints().counters().installed() == 1);
             assertThat(late.applied()).isLessThan(late.log().firstIndex());
+            long installed = late.checkpoints().snapshots().index();
             cluster.stop(follower);
-            assertThat(cluster.start(follower).applied()).isGreaterThan(1000);
+            assertThat(cluster.start(follower).applied()).isGreaterThan(1000).isEqualTo(installed);
             cluster.awaitSameState();
         }
     }

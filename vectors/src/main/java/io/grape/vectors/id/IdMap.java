@@ -289,7 +289,7 @@ public final class IdMap implements AutoCloseable {
         LOGGER.info("id map grown entries={} points={} file={}", target.entries(), size(), target.path());
     }
 
-    /** The system frees every page and block before it answers, which takes tens of milliseconds even for a small map. */
+    /** The system frees every page and block before it answers, and may wait for the disk to discard each run of them. */
     private void deleteBeside(IdMapFile old) {
         awaitDeletion();
         budget.release(old.bytes());
