@@ -6,6 +6,7 @@ import io.grape.raft.journal.segment.FileOps;
 import io.grape.raft.journal.segment.PlatformFiles;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -81,8 +82,11 @@ final class Journals {
 
     static long sequenceOf(Path segment) {
         try {
-            SegmentDescriptor.Header header =
-                    SegmentDescriptor.decode(java.nio.ByteBuffer.wrap(Files.readAllBytes(segment)));
+            byte[] bytes = Files.readAllBytes(segment);
+            // The pool of an open journal may just have made the file.
+            SegmentDescriptor.Header header = bytes.length < SegmentDescriptor.HEADER_LENGTH
+                    ? null
+                    : SegmentDescriptor.decode(ByteBuffer.wrap(bytes));
             return header == null ? SegmentDescriptor.FREE : header.sequence();
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
