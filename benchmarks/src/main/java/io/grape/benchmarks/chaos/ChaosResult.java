@@ -31,18 +31,15 @@ public record ChaosResult(
         violations = List.copyOf(violations);
     }
 
-    /** Prints it for people. */
-    public void print(PrintWriter out) {
+    /** Prints it for people, and the command of the run if something was violated. */
+    public void print(PrintWriter out, String command) {
         out.println("seed " + seed + ", " + nodes + " nodes, " + did.size() + " faults");
         out.println("  " + operations + " operations on contended points, " + answered + " of all were answered");
         out.println("  " + ledger + " points written once and acknowledged"
                 + (violations.isEmpty() ? ", read back from every replica" : ""));
         remarks.forEach(remark -> out.println("  " + remark));
         violations.forEach(violation -> out.println("  VIOLATION " + violation));
-        out.println(
-                violations.isEmpty()
-                        ? "  held"
-                        : "  BROKEN; again with: ./grape chaos --seed " + seed + " --nodes " + nodes);
+        out.println(violations.isEmpty() ? "  held" : "  BROKEN; again with: " + command);
         out.flush();
     }
 }

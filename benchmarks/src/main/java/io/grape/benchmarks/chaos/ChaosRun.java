@@ -102,6 +102,14 @@ public final class ChaosRun {
             faults = List.copyOf(faults);
         }
 
+        /** Returns the command line that has the same schedule, where the network is the same. */
+        public String command() {
+            return "./grape chaos --seed " + seed + " --nodes " + nodes + " --minutes " + duration.toMillis() / 60_000.0
+                    + (faults.isEmpty() ? "" : " --faults " + String.join(",", faults))
+                    + (defect == null ? "" : " --defect " + defect)
+                    + (disks == Disks.SHARED ? " --shared-disk" : "");
+        }
+
         /** With an odd seed nodes must show each other a secret, and again on each new stream. */
         boolean hasSecret() {
             return seed % 2 != 0;

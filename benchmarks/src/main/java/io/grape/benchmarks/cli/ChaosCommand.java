@@ -85,11 +85,12 @@ final class ChaosCommand implements Callable<Integer> {
         Disks disks = isDiskShared ? Disks.SHARED : Disks.bestIn(directory, out::println);
         int broken = 0;
         for (int run = 0; run < runs; run++) {
-            Duration duration = Duration.ofMillis((long) (minutes * 60_000));
+            Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
             out.println("seed " + (first + run) + (defect == null ? "" : ", broken build " + defect));
-            ChaosResult result = ChaosRun.run(
-                    new ChaosRun.Settings(first + run, nodes, duration, directory, disks, defect, faults), out);
-            result.print(out);
+            ChaosRun.Settings settings =
+                    new ChaosRun.Settings(first + run, nodes, duration, directory, disks, defect, faults);
+            ChaosResult result = ChaosRun.run(settings, out);
+            result.print(out, settings.command());
             broken += result.violations().isEmpty() ? 0 : 1;
         }
         out.println(runs + " runs, " + broken + " with violations");

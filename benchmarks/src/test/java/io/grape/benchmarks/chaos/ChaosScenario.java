@@ -27,14 +27,13 @@ class ChaosScenario {
     void nothingAcknowledgedIsLostAndEveryHistoryIsLinearizable(@TempDir Path directory) throws IOException {
         StringWriter told = new StringWriter();
 
-        ChaosResult result = ChaosRun.run(
-                new ChaosRun.Settings(
-                        SEED, 3, Duration.ofSeconds(12), directory, Disks.bestIn(directory, told::write), null, FAULTS),
-                new PrintWriter(told));
+        ChaosRun.Settings settings = new ChaosRun.Settings(
+                SEED, 3, Duration.ofSeconds(12), directory, Disks.bestIn(directory, told::write), null, FAULTS);
+
+        ChaosResult result = ChaosRun.run(settings, new PrintWriter(told));
 
         assertThat(result.violations())
-                .as("again with: GRAPE_NETWORK=loopback ./grape chaos --seed " + SEED + " --minutes 0.2 --faults "
-                        + String.join(",", FAULTS) + "\n" + told)
+                .as("again with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), told)
                 .isEmpty();
         assertThat(result.did()).isNotEmpty();
         assertThat(result.answered()).isPositive();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.benchmarks.chaos.Episode.Kind;
+import io.grape.benchmarks.chaos.nodes.Disks;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +44,22 @@ class ScheduleTest {
     void theSameSeedDrawsTheSameScheduleAndAnotherOneAnother() {
         assertThat(episodes(3, 40)).isEqualTo(episodes(3, 40));
         assertThat(episodes(3, 40)).isNotEqualTo(episodes(4, 40));
+    }
+
+    @Test
+    void theCommandOfARunNamesItsLengthItsFaultsAndItsDefect() {
+        ChaosRun.Settings run = new ChaosRun.Settings(
+                7,
+                5,
+                Duration.ofSeconds(12),
+                Path.of("."),
+                Disks.SHARED,
+                "dedupe-off",
+                List.of("kill-majority", "hand-off"));
+
+        assertThat(run.command())
+                .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --faults kill-majority,hand-off"
+                        + " --defect dedupe-off --shared-disk");
     }
 
     @Test
