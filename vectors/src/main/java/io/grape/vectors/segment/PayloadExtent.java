@@ -1,11 +1,11 @@
 package io.grape.vectors.segment;
 
 import io.grape.vectors.model.HotPath;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A file of opaque payload bytes behind a {@link FileHeader}; a row names its payload by extent, offset and length.
@@ -17,20 +17,20 @@ import org.agrona.MutableDirectBuffer;
  *     64     *   payload  bytes as given, each payload padded to 8
  * </pre>
  *
- * <p>Threads as for {@link Segment}. Space of replaced payloads is not reused before compaction exists.
+ * <p>Threads as for {@link Segment}. Space of replaced payloads is given back by a copy of the store (docs/adr/0068).
  */
 public final class PayloadExtent implements AutoCloseable {
     private static final int ALIGNMENT_BYTES = 8;
     private static final int WRITE_AHEAD_BYTES = 1 << 20;
 
     private final MappedFile file;
-    private final MemorySegment memory;
+    private final UnsafeBuffer mapping;
     private long used;
     private long prepared;
 
     private PayloadExtent(MappedFile file, long used) {
         this.file = file;
-        this.memory = file.memory();
+        this.mapping = new UnsafeBuffer(file.address(), Math.toIntExact(file.bytes()));
         this.used = used;
         this.prepared = used;
     }
@@ -63,7 +63,7 @@ public final class PayloadExtent implements AutoCloseable {
     /** Whether a payload of {@code length} bytes fits. */
     @HotPath
     public boolean fits(int length) {
-        return used + length <= memory.byteSize();
+        return used + length <= mapping.capacity();
     }
 
     /**
@@ -74,7 +74,7 @@ public final class PayloadExtent implements AutoCloseable {
     @HotPath
     public void prepare(int length) {
         if (used + length > prepared) {
-            long end = Math.min(memory.byteSize(), used + Math.max(length, WRITE_AHEAD_BYTES));
+            long end = Math.min(mapping.capacity(), used + Math.max(length, WRITE_AHEAD_BYTES));
             file.zeroFill(prepared, end);
             prepared = end;
         }
@@ -84,20 +84,21 @@ public final class PayloadExtent implements AutoCloseable {
     @HotPath
     public int append(DirectBuffer source, int offset, int length) {
         long at = used;
-        for (int i = 0; i < length; i++) {
-            memory.set(ValueLayout.JAVA_BYTE, at + i, source.getByte(offset + i));
-        }
+        source.boundsCheck(offset, length);
+        mapping.putBytes(Objects.checkFromIndexSize((int) at, length, mapping.capacity()), source, offset, length);
         // Where the file's length is no multiple, nothing is padded behind its end: an opening would refuse the count.
-        used = Math.min(memory.byteSize(), (at + length + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES);
+        used = Math.min(mapping.capacity(), (at + length + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES);
         return (int) at;
     }
 
-    /** Copies a payload out. */
+    /**
+     * Copies a payload out.
+     *
+     * @throws IndexOutOfBoundsException if a damaged row names bytes outside the file, also where Agrona's own checks are off
+     */
     @HotPath
-    public void read(int offset, int length, MutableDirectBuffer target) {
-        for (int i = 0; i < length; i++) {
-            target.putByte(i, memory.get(ValueLayout.JAVA_BYTE, (long) offset + i));
-        }
+    public void read(int offset, int length, ExpandableArrayBuffer target) {
+        target.putBytes(0, mapping, Objects.checkFromIndexSize(offset, length, mapping.capacity()), length);
     }
 
     /** Bytes in use, header included. */

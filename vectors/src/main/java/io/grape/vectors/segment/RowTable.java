@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 
 /**
  * All segments and payload files of a store, and the sequence up to which readers may look.
@@ -162,7 +162,7 @@ public final class RowTable implements AutoCloseable {
 
     /** Copies a row's payload out. Pinned readers. */
     @HotPath
-    public void readPayload(long payloadRef, int length, MutableDirectBuffer target) {
+    public void readPayload(long payloadRef, int length, ExpandableArrayBuffer target) {
         extents[(int) (payloadRef >>> Integer.SIZE)].read((int) payloadRef, length, target);
     }
 

@@ -1,0 +1,50 @@
+package io.grape.vectors.segment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PayloadExtentTest {
+    private static final int FILE_BYTES = 1 << 17;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "13, true", "65536, false", "65536, true"})
+    void aPayloadComesBackAsItWasGivenFromTheHeapOrFromOutside(int length, boolean isDirect) {
+        byte[] message = new byte[3 + length];
+        new SplittableRandom(length).nextBytes(message);
+        UnsafeBuffer source = new UnsafeBuffer(
+                isDirect ? ByteBuffer.allocateDirect(message.length).put(message) : ByteBuffer.wrap(message));
+        ExpandableArrayBuffer read = new ExpandableArrayBuffer();
+
+        try (PayloadExtent extent = PayloadExtent.create(directory.resolve("payloads"), FILE_BYTES, 0)) {
+            extent.prepare(length);
+            extent.read(extent.append(source, 3, length), length, read);
+        }
+
+        assertThat(Arrays.copyOf(read.byteArray(), length)).isEqualTo(Arrays.copyOfRange(message, 3, message.length));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 8", "131068, 8", "64, 100000000"})
+    void whatADamagedRowNamesOutsideTheFileIsNotReadAndTakesNoMemory(int offset, int length) {
+        ExpandableArrayBuffer read = new ExpandableArrayBuffer(1);
+
+        try (PayloadExtent extent = PayloadExtent.create(directory.resolve("payloads"), FILE_BYTES, 0)) {
+            assertThatThrownBy(() -> extent.read(offset, length, read)).isInstanceOf(IndexOutOfBoundsException.class);
+        }
+
+        assertThat(read.capacity()).isOne();
+    }
+}
