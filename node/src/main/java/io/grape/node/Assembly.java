@@ -175,7 +175,7 @@ final class Assembly {
         ForceAgent force = new ForceAgent(journal, clock::nanoTime, instruments.forceListener());
         ClusterNodes nodes = clusterNodes(parts.getFirst());
         AddressBook addresses = AddressBook.of(config.nodeId(), nodes, rafts(parts), clock.nanoTime());
-        PeerLink link = new PeerLink(transport, inbound, addresses, clock);
+        PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
         PipelinePorts ports = new PipelinePorts(link, new RequestReplies(replies(registry), queries), clock);
         GroupTable table = GroupTable.of(
                 journal, rafts(parts), parts.stream().map(GroupParts::applied).toList());

@@ -7,7 +7,6 @@ import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeAddressesDecoder;
-import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeTransport;
@@ -28,16 +27,17 @@ final class PeerLink implements PeerSender, Agent {
     private static final int BULK_LIMIT = 256;
 
     private final NodeTransport transport;
-    private final InboundRing inbound;
+    private final int maxLength;
     private final AddressBook addresses;
     private final NanoClock clock;
     private List<Peer> known = List.of();
     private Chunks chunks = (message, offset, length) -> true;
     private final MessageHandler onBulk = this::onBulk;
 
-    PeerLink(NodeTransport transport, InboundRing inbound, AddressBook addresses, NanoClock clock) {
+    /** @param maxLength bytes of the longest chunk that is taken */
+    PeerLink(NodeTransport transport, int maxLength, AddressBook addresses, NanoClock clock) {
         this.transport = transport;
-        this.inbound = inbound;
+        this.maxLength = maxLength;
         this.addresses = addresses;
         this.clock = clock;
     }
@@ -88,7 +88,7 @@ final class PeerLink implements PeerSender, Agent {
 
     @HotPath
     private boolean onBulk(DirectBuffer message, int offset, int length, int aeronSessionId) {
-        if (FrameCheck.check(message, offset, length) != ErrorCode.OK || length > inbound.maxLength()) {
+        if (FrameCheck.check(message, offset, length) != ErrorCode.OK || length > maxLength) {
             return true;
         }
         int template =
@@ -98,9 +98,7 @@ final class PeerLink implements PeerSender, Agent {
             addresses.heard(this, message, offset);
             return true;
         }
-        return template == ImportChunkDecoder.TEMPLATE_ID
-                ? chunks.onChunk(message, offset, length)
-                : inbound.offerRaft(message, offset, length);
+        return chunks.onChunk(message, offset, length);
     }
 
     @HotPath
@@ -110,12 +108,12 @@ final class PeerLink implements PeerSender, Agent {
                 || template == NodeAddressesDecoder.TEMPLATE_ID;
     }
 
-    /** Says who takes the rows of shards on their way; before that they are dropped, and sent again. */
+    /** Says who takes the chunks; before that they are dropped, and sent again. */
     void chunksGoTo(Chunks target) {
         chunks = target;
     }
 
-    /** Takes rows of shards on their way. */
+    /** Takes chunks of shards and of snapshots. */
     @FunctionalInterface
     interface Chunks {
         /** See {@link io.grape.node.ingress.InboundAgent#onChunk}. */

@@ -144,12 +144,16 @@ public final class InboundAgent implements Agent {
     }
 
     /**
-     * Takes a checked chunk that came on the bulk stream. The pipeline's thread.
+     * Takes a checked chunk of a shard or of a snapshot, which came on the bulk stream. The pipeline's thread.
      *
      * @return false to have it offered again
      */
+    @HotPath
     public boolean onChunk(DirectBuffer message, int offset, int length) {
-        return handoffs.onPeerFrame(ImportChunkDecoder.TEMPLATE_ID, message, offset, length, nowNs);
+        peers.heard(message, offset, nowNs);
+        return header.wrap(message, offset).templateId() == ImportChunkDecoder.TEMPLATE_ID
+                ? handoffs.onPeerFrame(ImportChunkDecoder.TEMPLATE_ID, message, offset, length, nowNs)
+                : ring.offerRaft(message, offset, length);
     }
 
     @HotPath

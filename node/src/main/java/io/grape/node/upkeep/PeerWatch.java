@@ -3,6 +3,8 @@ package io.grape.node.upkeep;
 import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendReplyDecoder;
+import io.grape.codecs.sbe.InstallSnapshotDecoder;
+import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
@@ -66,6 +68,9 @@ public final class PeerWatch {
             case NodeHeartbeatReplyDecoder.TEMPLATE_ID -> NodeHeartbeatReplyDecoder.sourceNodeIdEncodingOffset();
             case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.sourceNodeIdEncodingOffset();
             case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.sourceNodeIdEncodingOffset();
+            // All that two nodes may have to say to each other for minutes.
+            case InstallSnapshotDecoder.TEMPLATE_ID -> InstallSnapshotDecoder.sourceNodeIdEncodingOffset();
+            case InstallSnapshotReplyDecoder.TEMPLATE_ID -> InstallSnapshotReplyDecoder.sourceNodeIdEncodingOffset();
             default -> -1;
         };
         if (at >= 0) {

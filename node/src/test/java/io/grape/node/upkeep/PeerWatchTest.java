@@ -3,6 +3,8 @@ package io.grape.node.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendReplyEncoder;
+import io.grape.codecs.sbe.InstallSnapshotEncoder;
+import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.NodeHeartbeatEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
@@ -79,8 +81,28 @@ class PeerWatchTest {
     }
 
     @Test
+    void whoOnlySendsOrTakesASnapshotIsNotSuspected() {
+        ExpandableArrayBuffer chunk = new ExpandableArrayBuffer();
+        ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        new InstallSnapshotEncoder()
+                .wrapAndApplyHeader(chunk, 0, new MessageHeaderEncoder())
+                .sourceNodeId(1);
+        new InstallSnapshotReplyEncoder()
+                .wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder())
+                .sourceNodeId(2);
+        pass(30, 1, 2);
+
+        for (int step = 0; step < 50; step++) {
+            watch.heard(chunk, 0, nowNs);
+            watch.heard(reply, 0, nowNs);
+            pass(1);
+        }
+
+        assertThat(watch.suspected()).isEmpty();
+    }
+
+    @Test
     void otherFramesSayNothing() {
-        new StatusEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         new StatusEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         pass(30, 1, 2);
