@@ -67,12 +67,14 @@ public final class BalanceBenchmark {
     public static Report run(Path directory, int nodes, double seconds) throws IOException {
         Wanted wanted =
                 new Wanted(nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_HEAP, "index:\n  enabled: false\n");
-        try (BenchCluster cluster = BenchCluster.start(directory, wanted);
+        try (BenchCluster cluster = BenchCluster.startUnbound(directory, wanted);
                 GrapeClient client = cluster.connectBusy(BenchCluster.PATIENCE)) {
             return new BalanceBenchmark(cluster, client)
                     .measure(seconds)
                     .facts(Machine.describe(directory))
-                    .fact("nodes", nodes + " processes, " + REPLICAS + " replicas, policy force, no graphs")
+                    .fact(
+                            "nodes",
+                            nodes + " processes, " + REPLICAS + " replicas, policy force, no graphs, no thread bound")
                     .fact("points", IDS + " of " + DIMENSION + " components, each as likely to be written")
                     .fact("each load", seconds + " s, open loop, one client")
                     .fact("deviation", "of the node that is furthest from the mean; the bar is 10 %");

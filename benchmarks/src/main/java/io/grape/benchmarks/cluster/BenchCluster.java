@@ -13,6 +13,7 @@ import io.grape.node.demo.ClusterWatch;
 import io.grape.node.demo.cluster.Await;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.LocalCluster;
+import io.grape.node.demo.cluster.ProcessorDeal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Node processes on loopback for a benchmark, with the heap and the collector of {@code ./grape}. One thread. */
@@ -34,6 +36,7 @@ public final class BenchCluster implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final long LINKED_AFTER_NS = Duration.ofSeconds(1).toNanos();
+    private static final Pattern WARM = Pattern.compile("VectorsWarmup (kernels warmed up|kernel=plain)");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalCluster cluster;
@@ -97,18 +100,39 @@ public final class BenchCluster implements AutoCloseable {
      * @throws IOException if they cannot be started
      */
     public static BenchCluster start(Path directory, Wanted wanted) throws IOException {
+        LocalCluster cluster = create(directory, wanted);
+        cluster.startAll();
+        return new BenchCluster(cluster);
+    }
+
+    /** As {@link #start}, for nodes that are compared with each other: five cannot be bound alike to two processors. */
+    public static BenchCluster startUnbound(Path directory, Wanted wanted) throws IOException {
+        LocalCluster cluster = create(directory, wanted);
+        for (int node : cluster.nodeIds()) {
+            Path file = configuration(directory, node);
+            String bindings = ProcessorDeal.among(wanted.nodes()).section(node);
+            Files.writeString(file, Files.readString(file).replace(bindings, ""));
+        }
+        cluster.startAll();
+        return new BenchCluster(cluster);
+    }
+
+    private static LocalCluster create(Path directory, Wanted wanted) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
         ClusterSpec spec = new ClusterSpec(wanted.nodes(), home, NodeProgram.of(wanted.options()), wanted.policy());
         LocalCluster cluster = LocalCluster.create(spec, false);
         for (int node = 1; node <= wanted.nodes(); node++) {
-            Path file = home.resolve("node-" + node).resolve("node.yaml");
+            Path file = configuration(home, node);
             setOfCluster(file, "groups", wanted.groups());
             setOfCluster(file, "replicas", wanted.replicas());
             setOfCluster(file, "shards", wanted.shards());
             Files.writeString(file, wanted.yaml(), StandardOpenOption.APPEND);
         }
-        cluster.startAll();
-        return new BenchCluster(cluster);
+        return cluster;
+    }
+
+    private static Path configuration(Path home, int node) {
+        return home.resolve("node-" + node).resolve("node.yaml");
     }
 
     private static void setOfCluster(Path file, String key, int value) throws IOException {
@@ -195,6 +219,25 @@ public final class BenchCluster implements AutoCloseable {
             if (error == null) {
                 error = refused;
             }
+        }
+    }
+
+    /** Waits until each node has said that its kernels are compiled, or never will be. Until then that takes most of a core, and makes garbage. */
+    public void awaitWarm() {
+        for (int node : cluster.nodeIds()) {
+            Await.until("the warm-up of node " + node, PATIENCE, () -> {
+                cluster.requireRunning();
+                return logOf(node).stream().anyMatch(WARM.asPredicate());
+            });
+        }
+    }
+
+    /** Returns the lines that a node has logged. */
+    public List<String> logOf(int node) {
+        try {
+            return Files.readAllLines(cluster.log(node));
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
         }
     }
 

@@ -147,7 +147,9 @@ public final class InstallBenchmark {
         int leader = status(1).leaderNodeId();
         int follower = leader % NODES + 1;
         OpenLoop arrivals = arrivals(collection);
-        arrivals.until(after(settings.seconds() / 2)); // warms everything up
+        // A follower that is paused in the middle of its warm-up would go on with it beside the snapshot.
+        bench.awaitWarm();
+        arrivals.until(after(settings.seconds() / 2));
 
         leave(follower);
         long stoppedAt = status(leader).lastIndex();
@@ -321,7 +323,7 @@ public final class InstallBenchmark {
         double mib = 0;
         String index = "";
         OffsetDateTime begun = OffsetDateTime.MIN;
-        for (String line : lines(cluster.log(follower))) {
+        for (String line : bench.logOf(follower)) {
             Matcher arriving = ARRIVING.matcher(line);
             Matcher installed = INSTALLED.matcher(line);
             if (arriving.matches() && Long.parseLong(arriving.group(3)) >> 20 >= settings.sizeMib() / 2) {
@@ -336,14 +338,6 @@ public final class InstallBenchmark {
             }
         }
         return null;
-    }
-
-    private static List<String> lines(Path log) {
-        try {
-            return Files.readAllLines(log);
-        } catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
     }
 
     private void write(CollectionInfo collection, int round, int batches) {
