@@ -13,7 +13,7 @@ import net.openhft.chronicle.map.ChronicleMapBuilder;
 /**
  * One Chronicle Map in one file, sized for a number of entries.
  *
- * <p>About 46 bytes an entry. The map spreads entries over internal segments and copes with some imbalance; it is
+ * <p>About 42 bytes an entry. The map spreads entries over internal segments and copes with some imbalance; it is
  * replaced by a larger one long before it is full. {@code put} and {@code get} allocate nothing once warm.
  */
 final class IdMapFile implements AutoCloseable {
@@ -93,6 +93,8 @@ final class IdMapFile implements AutoCloseable {
                 .valueSizeMarshaller(SizeMarshaller.constant(LongPairAccess.BYTES))
                 // Whoever opened it closes it, and needs it until then, also while the process is told to stop.
                 .skipCloseOnExitHook(true)
+                // Only its recovery would read them. Ours sums up the whole file, or makes it anew (IdMapOpener).
+                .checksumEntries(false)
                 .putReturnsNull(true)
                 .removeReturnsNull(true)
                 .maxBloatFactor(MAX_BLOAT)
