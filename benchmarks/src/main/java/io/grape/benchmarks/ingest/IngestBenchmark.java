@@ -1,6 +1,7 @@
 package io.grape.benchmarks.ingest;
 
-import io.grape.benchmarks.cluster.NodeProgram;
+import io.grape.benchmarks.cluster.BenchCluster;
+import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.ThreadTimes;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
@@ -11,8 +12,6 @@ import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
-import io.grape.node.demo.ClusterWatch;
-import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.LocalCluster;
 import io.grape.node.ingest.IngestProgress;
 import io.grape.node.ingest.IngestResult;
@@ -184,16 +183,14 @@ public final class IngestBenchmark {
     /** Twice: what the first file finds is a cluster that has just been started, whose code is still being compiled. */
     private void ingest(int nodes, Path file, Map<String, Double> seconds) throws IOException {
         Path directory = home.resolve("nodes");
-        ClusterSpec spec = new ClusterSpec(
-                nodes, directory, NodeProgram.of(List.of("-Xms128m", "-Xmx512m", "-XX:+UseSerialGC")), "force");
-        try (LocalCluster cluster = LocalCluster.create(spec, false)) {
-            cluster.startAll();
-            try (GrapeClient client = ClusterWatch.connect(cluster, PATIENCE, PATIENCE)) {
-                String first = cluster(nodes) + ", just started";
-                seconds.put(first, ingest(cluster, client, file, first));
-                client.dropCollection(COLLECTION);
-                seconds.put(cluster(nodes), ingest(cluster, client, file, cluster(nodes)));
-            }
+        Wanted wanted = new Wanted(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_HEAP, "");
+        try (BenchCluster cluster = BenchCluster.start(directory, wanted);
+                GrapeClient client = cluster.connect(PATIENCE)) {
+            String first = cluster(nodes) + ", just started";
+            seconds.put(first, ingest(cluster.processes(), client, file, first));
+            client.dropCollection(COLLECTION);
+            cluster.awaitWarm();
+            seconds.put(cluster(nodes), ingest(cluster.processes(), client, file, cluster(nodes)));
         } finally {
             remove(directory);
         }

@@ -53,6 +53,7 @@ final class GrapeStore implements Store {
 
     @Override
     public long complete() {
+        cluster.awaitWarm();
         return cluster.awaitLinked(BenchCluster.PATIENCE.multipliedBy(6));
     }
 
