@@ -2,6 +2,7 @@ package io.grape.benchmarks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.benchmarks.cluster.ThreadTimes.Task;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Map;
@@ -18,12 +19,12 @@ class ThreadTimesTest {
     }
 
     @Test
-    void whatWasUsedIsTheDifference() {
-        ThreadTimes before = new ThreadTimes(Map.of("apply", 1.0));
-        ThreadTimes after = new ThreadTimes(Map.of("apply", 1.5, "index", 0.25));
+    void whatAThreadHadUsedBeforeIsNotCountedWhenItEnds() {
+        ThreadTimes before = new ThreadTimes(Map.of(new Task(1, "apply"), 1.0, new Task(2, "warm-up"), 8.0), 9);
+        ThreadTimes after = new ThreadTimes(Map.of(new Task(1, "apply"), 1.5, new Task(3, "index"), 0.25), 9.875);
         ThreadTimes used = after.since(before);
-        assertThat(used.total()).isEqualTo(0.75);
-        assertThat(used.microsPer(1_000)).isEqualTo("apply 500.0, index 250.0");
+        assertThat(used.total()).isEqualTo(0.875);
+        assertThat(used.microsPer(1_000)).isEqualTo("apply 500.0, index 250.0, ended 125.0");
     }
 
     @Test
