@@ -22,7 +22,7 @@ final class BalanceCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "5", description = "3 to 9 processes (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Of each load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "60", description = "Of each load (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
