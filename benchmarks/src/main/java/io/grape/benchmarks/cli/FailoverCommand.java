@@ -45,7 +45,7 @@ final class FailoverCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
         bench.finish(
-                FailoverBenchmark.run(directory.resolve("leaders"), quick ? 1 : times, bench.writer()), "failover");
+                FailoverBenchmark.run(directory.resolve("leaders"), quick ? 2 : times, bench.writer()), "failover");
         CatchUpBenchmark.Settings settings =
                 quick ? new CatchUpBenchmark.Settings(2_000, 1) : new CatchUpBenchmark.Settings(entries, partitions);
         bench.finish(CatchUpBenchmark.run(directory.resolve("catch-up"), settings, bench.writer()), "catch-up");

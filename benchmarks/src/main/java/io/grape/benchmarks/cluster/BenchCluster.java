@@ -108,13 +108,18 @@ public final class BenchCluster implements AutoCloseable {
     /** As {@link #start}, for nodes that are compared with each other: five cannot be bound alike to two processors. */
     public static BenchCluster startUnbound(Path directory, Wanted wanted) throws IOException {
         LocalCluster cluster = create(directory, wanted);
-        for (int node : cluster.nodeIds()) {
-            Path file = configuration(directory, node);
-            String bindings = ProcessorDeal.among(wanted.nodes()).section(node);
-            Files.writeString(file, Files.readString(file).replace(bindings, ""));
-        }
+        unbind(directory, wanted.nodes());
         cluster.startAll();
         return new BenchCluster(cluster);
+    }
+
+    /** Takes the bindings to processors out of the configurations of a local cluster that has not started yet. */
+    public static void unbind(Path directory, int nodes) throws IOException {
+        ProcessorDeal deal = ProcessorDeal.among(nodes);
+        for (int node = 1; node <= nodes; node++) {
+            Path file = configuration(directory, node);
+            Files.writeString(file, Files.readString(file).replace(deal.section(node), ""));
+        }
     }
 
     private static LocalCluster create(Path directory, Wanted wanted) throws IOException {

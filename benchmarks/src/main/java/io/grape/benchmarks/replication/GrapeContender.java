@@ -1,10 +1,10 @@
 package io.grape.benchmarks.replication;
 
+import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.JavaCommand;
 import io.grape.node.demo.cluster.LocalCluster;
-import io.grape.node.demo.cluster.ProcessorDeal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,12 +45,11 @@ final class GrapeContender implements Contender {
         public Contender start(Path directory) throws IOException {
             ClusterSpec spec = new ClusterSpec(ReplicationBenchmark.MEMBERS, directory, program(), policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
+            // No thread of the peers is bound to a processor, so none of ours is.
+            BenchCluster.unbind(directory, spec.nodes());
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");
-                // No thread of the peers is bound to a processor, so none of ours is.
-                String text = Files.readString(file)
-                        .replace(ProcessorDeal.among(spec.nodes()).section(node), "")
-                        .replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");
+                String text = Files.readString(file).replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");
                 // The peers replicate and answer, and so do ours: no graph is built.
                 Files.writeString(file, text + "aeron:\n  idle: " + idle + "\nindex:\n  enabled: false\n");
             }

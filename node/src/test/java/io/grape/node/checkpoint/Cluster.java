@@ -114,9 +114,8 @@ final class Cluster implements AutoCloseable {
     }
 
     private Replica start(Path home, int nodeId, CheckpointStep.Listener steps) {
-        // What was sent to a node that was down is lost. A probe of the leader's last turn before a compaction would
-        // bring
-        // it all the entries that a test has just seen go.
+        // What was sent to a node that was down is lost. A probe of the leader's last turn before a compaction
+        // would bring it all the entries that a test has just seen go.
         network.removeIf(message -> message.to() == nodeId);
         Replica replica =
                 new Replica(nodeId, new Replica.Parts(home, members, this, policy, segmentRows), files, steps);
