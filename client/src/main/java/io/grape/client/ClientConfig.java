@@ -2,6 +2,7 @@ package io.grape.client;
 
 import io.grape.client.session.ClientNetwork;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestTimeout  how long a request is tried before it fails with TIMED_OUT
  * @param connectTimeout  how long {@link GrapeClient#connect} looks for a node that answers
  * @param attemptTimeout  how long one attempt waits before the leader is looked for again
- * @param maxInFlight     most requests without an answer, 1 to 256; the next caller waits
+ * @param maxInFlight     most requests without an answer, 1 to {@value #MAX_IN_FLIGHT_LIMIT}; the next caller waits
  * @param pinned          talk to the first endpoint only and follow no leader
  * @param idleStrategy    how the polling thread waits: backoff, yield, sleep or busy-spin
  * @param credentials     opaque bytes for the node's authenticator
@@ -46,7 +47,7 @@ public record ClientConfig(
         byte[] credentials) {
 
     /** Most requests in flight: the window of sequences that a node remembers for each client. */
-    public static final int MAX_IN_FLIGHT_LIMIT = 256;
+    public static final int MAX_IN_FLIGHT_LIMIT = Sequences.WINDOW;
 
     /** Refuses what cannot work, naming the key. */
     public ClientConfig {

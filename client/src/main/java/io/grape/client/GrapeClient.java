@@ -327,7 +327,7 @@ public final class GrapeClient implements AutoCloseable {
     /**
      * Lets the cluster forget the outcomes of no more writes than those up to a sequence. For a program that notes on disk which
      * of its writes are done, and writes the others again under the same client id after a crash: call it before the first
-     * write and after each note. Without it, every outcome that this client has heard may be forgotten. At most 256 writes
+     * write and after each note. Without it, every outcome that this client has heard may be forgotten. At most {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} writes
      * are sent beyond this sequence; further ones wait.
      *
      * @param sequence at least one less than the first, and never less than before

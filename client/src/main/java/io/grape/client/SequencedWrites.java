@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * stable {@link ClientConfig#clientId()} the cluster then answers what it had applied with the earlier outcome.
  *
  * <p>A sequence stands for one write to one group, for ever: the points of one write must belong to one group by {@link #table}, and
- * the same sequence must never be given to other points. Sequences rise; some may be left out. At most 256 lie above what was
+ * the same sequence must never be given to other points. Sequences rise; some may be left out. At most {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} lie above what was
  * acknowledged by {@link GrapeClient#acknowledgeThrough}, which must be called before the first write. A client that writes this
  * way must not write in another way. Obtained from {@link GrapeClient#sequenced}. One thread.
  */

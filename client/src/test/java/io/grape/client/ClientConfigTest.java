@@ -35,7 +35,7 @@ class ClientConfigTest {
         assertRefused("connectTimeout", b -> b.connectTimeout(Duration.ofMillis(-1)));
         assertRefused("attemptTimeout", b -> b.attemptTimeout(Duration.ZERO));
         assertRefused("maxInFlight", b -> b.maxInFlight(0));
-        assertRefused("maxInFlight", b -> b.maxInFlight(257));
+        assertRefused("maxInFlight", b -> b.maxInFlight(1_025));
     }
 
     @Test

@@ -256,17 +256,17 @@ class GroupCallbacksScenario extends ClientFixture {
                 List<CompletableFuture<WriteResult>> all = new ArrayList<>();
                 all.add(writes.upsertAsync(WORDS, batch(ofOne), 5));
                 all.add(writes.upsertAsync(WORDS, batch(ofTwo), 8));
-                all.add(writes.deleteAsync(WORDS, ofTwo, 260));
+                all.add(writes.deleteAsync(WORDS, ofTwo, 1_028));
                 all.forEach(CompletableFuture::join);
-                assertThatThrownBy(() -> writes.upsertAsync(WORDS, batch(ofOne[0], ofTwo[0]), 261))
+                assertThatThrownBy(() -> writes.upsertAsync(WORDS, batch(ofOne[0], ofTwo[0]), 1_029))
                         .isInstanceOfSatisfying(
                                 GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_OWNER));
-                assertThat(failureOf(writes.upsertAsync(WORDS, batch(ofOne), 260)))
+                assertThat(failureOf(writes.upsertAsync(WORDS, batch(ofOne), 1_028)))
                         .isEqualTo(ErrorCode.SEQUENCE_OUT_OF_WINDOW);
-                assertThat(failureOf(writes.upsertAsync(WORDS, batch(ofOne), 400)))
-                        .as("more than 256 above what is acknowledged")
+                assertThat(failureOf(writes.upsertAsync(WORDS, batch(ofOne), 1_029)))
+                        .as("more than 1,024 above what is acknowledged")
                         .isEqualTo(ErrorCode.SEQUENCE_OUT_OF_WINDOW);
-                assertThat(client.lastSequence()).isEqualTo(260);
+                assertThat(client.lastSequence()).isEqualTo(1_028);
                 assertThat(client.inFlight()).isZero();
             }
         }
@@ -274,7 +274,7 @@ class GroupCallbacksScenario extends ClientFixture {
             assertThat(each.clientId()).isEqualTo(4711);
             assertThat(each.acknowledgedThrough()).isEqualTo(4);
         });
-        assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(5L, 8L, 260L, 5L, 8L, 260L);
+        assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(5L, 8L, 1_028L, 5L, 8L, 1_028L);
         assertThat(cluster.writes())
                 .extracting(Request::templateId)
                 .startsWith(UpsertDecoder.TEMPLATE_ID, UpsertDecoder.TEMPLATE_ID, DeleteDecoder.TEMPLATE_ID);

@@ -8,7 +8,7 @@ package io.grape.client.session;
  */
 final class CorrelationIds {
     /** Low bits that hold the slot. */
-    static final int SLOT_BITS = 8;
+    static final int SLOT_BITS = Integer.numberOfTrailingZeros(WriteWindow.LENGTH);
 
     private static final long SLOT_MASK = (1L << SLOT_BITS) - 1;
     private static final long COUNTER_MASK = (1L << (62 - SLOT_BITS)) - 1;

@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import io.grape.codecs.Sequences;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteWindow {
     /** Most sequences between the oldest write without an outcome and the newest. */
-    static final int LENGTH = 256;
+    static final int LENGTH = Sequences.WINDOW;
 
     private static final int MASK = LENGTH - 1;
 

@@ -53,6 +53,27 @@ class ExactlyOnceProperty {
         checkCommitted(cluster, writes);
     }
 
+    @Property(tries = 3)
+    void aWholeWindowInFlightOutlivesItsLeader(@ForAll long seed) {
+        SimulatedCluster cluster = new SimulatedCluster(seed);
+        SimulatedClient client = new SimulatedClient(cluster, WriteWindow.LENGTH, false);
+        cluster.trouble = new SimulatedCluster.Trouble(200, 100, 200, 100, 50);
+        List<SimulatedClient.Outcome> writes = new ArrayList<>();
+        while (writes.size() < WriteWindow.LENGTH) {
+            writes.add(client.write(writes.size(), PATIENT_NS));
+        }
+        for (int node = 1; node <= 3; node++) {
+            client.run(20 * MS);
+            cluster.elect(node);
+        }
+        cluster.trouble = SimulatedCluster.Trouble.NONE;
+        client.run(5_000 * MS);
+
+        assertThat(writes).allMatch(write -> write.isSuccess() && write.outcomes == 1);
+        assertThat(cluster.committed).hasSize(WriteWindow.LENGTH);
+        checkCommitted(cluster, writes);
+    }
+
     private static void disturb(SimulatedCluster cluster, RandomGenerator random) {
         switch (random.nextInt(40)) {
             case 0 -> cluster.elect(random.nextInt(3) + 1);

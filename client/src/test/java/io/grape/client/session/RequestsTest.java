@@ -141,7 +141,13 @@ class RequestsTest {
                 new Refusal(slot.attemptSessionId + 1, slot.correlationId, ErrorCode.NOT_FINITE, -1, -1, ""),
                 cluster.nowNs);
         client.requests.onRefusal(
-                new Refusal(slot.attemptSessionId, slot.correlationId + 256, ErrorCode.NOT_FINITE, -1, -1, ""),
+                new Refusal(
+                        slot.attemptSessionId,
+                        slot.correlationId + (1 << CorrelationIds.SLOT_BITS),
+                        ErrorCode.NOT_FINITE,
+                        -1,
+                        -1,
+                        ""),
                 cluster.nowNs);
         assertThat(write.isDone()).isFalse();
         assertThat(client.requests.strayReplies()).isEqualTo(2);

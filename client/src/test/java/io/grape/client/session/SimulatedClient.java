@@ -74,7 +74,8 @@ final class SimulatedClient {
     final Requests requests;
     final ReplyAdapter replies;
     final ClientAgent agent;
-    private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions = new ManyToOneConcurrentArrayQueue<>(256);
+    private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions =
+            new ManyToOneConcurrentArrayQueue<>(WriteWindow.LENGTH);
 
     SimulatedClient(SimulatedCluster cluster, int maxInFlight, boolean pinned) {
         this.cluster = cluster;

@@ -23,7 +23,7 @@ class WriteWindowTest {
         window.answered(1000);
         assertThat(window.acknowledgedThrough()).isEqualTo(1001);
         assertThat(window.isOpen()).isTrue();
-        assertThat(window.lastSequence()).isEqualTo(1255);
+        assertThat(window.lastSequence()).isEqualTo(2023);
     }
 
     @Test

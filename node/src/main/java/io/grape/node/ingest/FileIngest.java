@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * not time out before {@link IngestSettings#patience}.
  */
 final class FileIngest {
-    /** Writes whose outcomes the cluster remembers for a client. */
+    /** Writes that may be ahead of the state file: no more than the cluster remembers for a client. */
     private static final int WINDOW = 256;
 
     private static final int CHECKPOINT_WRITES = 64;

@@ -1,5 +1,6 @@
 package io.grape.node.session;
 
+import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
 
 /** What a client reads when a request is refused, and when it may try again. */
@@ -23,7 +24,8 @@ public final class Refusals {
             case AUTHENTICATION_FAILED -> "the credentials are not good here: ask an operator for a key";
             case FORBIDDEN -> "the role of the key does not allow this: use a key of a role that does";
             case SEQUENCE_OUT_OF_WINDOW ->
-                "the sequence is more than 256 above the oldest unanswered one: wait for answers before sending more";
+                "the sequence is more than " + Sequences.WINDOW
+                        + " above the oldest unanswered one: wait for answers before sending more";
             case SESSION_EXPIRED ->
                 "the group has forgotten what this client wrote: read back whether this write is there; later writes of "
                         + "the client are accepted";

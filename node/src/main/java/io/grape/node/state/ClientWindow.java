@@ -1,6 +1,7 @@
 package io.grape.node.state;
 
 import io.grape.codecs.HotPath;
+import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -18,7 +19,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class ClientWindow {
     /** Sequences above the acknowledged one that a client may use. A power of two. */
-    static final int LENGTH = 256;
+    static final int LENGTH = Sequences.WINDOW;
 
     private static final int INITIAL_LENGTH = 16;
 
