@@ -99,7 +99,9 @@ public final class GroupCheckpoints implements AutoCloseable {
         verification = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
         leaving = new LeavingStores(settings.shared().writers());
         setup.machine().disposeBy(leaving);
-        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, settings.clock(), leaving);
+        CopyTurn turn =
+                CopyTurn.of(setup.journal().config().nodeId(), setup.log().groupId());
+        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, settings.clock(), leaving, turn);
         checkpointer = new Checkpointer(
                 new CheckpointWriter(directory, verification, settings.steps(), setup.journal()::writtenPosition),
                 renewals::directories,

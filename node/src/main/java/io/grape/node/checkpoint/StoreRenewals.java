@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the place of the first. Another thread closes the first ({@link LeavingStores}); its files go with
  * the checkpoint after that.
  *
- * <p>Each replica does so when it gets to it: stores of the same points hash alike, and answer alike but for what a graph leaves out. A process that
+ * <p>Each replica does so at {@link CopyTurn a moment of its own}: stores of the same points hash alike, and answer alike but for what a graph leaves out. A process that
  * dies meanwhile begins again, because no checkpoint names the second store. One store of a group at a time.
  *
  * <p>Thread: the apply agent's; {@link #directories} any.
@@ -46,7 +46,7 @@ final class StoreRenewals {
     private static final long PREPARING_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long MOST_UNLINKED_ROWS = 1_024;
-    private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long AGAIN_NS = TimeUnit.MINUTES.toNanos(10);
     /** For graph and scrolls; then they have to do with what there is. */
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(5);
@@ -56,6 +56,7 @@ final class StoreRenewals {
     private final CheckpointDirectory directory;
     private final NanoClock clock;
     private final LeavingStores leaving;
+    private final CopyTurn turn;
     private @Nullable Renewal going;
     private long nextNs;
     private long restsUntilNs;
@@ -70,7 +71,9 @@ final class StoreRenewals {
             StoreOpener opener,
             CheckpointDirectory directory,
             NanoClock clock,
-            LeavingStores leaving) {
+            LeavingStores leaving,
+            CopyTurn turn) {
+        this.turn = turn;
         this.leaving = leaving;
         this.machine = machine;
         this.opener = opener;
@@ -102,8 +105,7 @@ final class StoreRenewals {
     int doWork() {
         long nowNs = clock.nanoTime();
         Renewal current = going;
-        // A copy might get the name of a store that has not been closed yet.
-        if (current == null && (nowNs - nextNs < 0 || !leaving.isEmpty())) {
+        if (current == null && nowNs - nextNs < 0) {
             return 0;
         }
         try {
@@ -117,7 +119,11 @@ final class StoreRenewals {
     }
 
     private int begin(long nowNs) {
-        nextNs = nowNs + LOOK_NS;
+        nextNs = turn.after(nowNs);
+        // A copy might get the name of a store that has not been closed yet.
+        if (!leaving.isEmpty()) {
+            return 0;
+        }
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped
                     && StoreRenewal.isWorthIt(mapped.points(), LEAST_ROWS)

@@ -79,7 +79,8 @@ class StoreRenewalsTest {
                         new PlatformCheckpointFiles(),
                         CheckpointStep.Listener.NONE),
                 () -> nowNs,
-                leaving);
+                leaving,
+                new CopyTurn(Math.floorMod(nowNs + 50 * TURN_NS, CopyTurn.PERIOD_NS)));
         machine.disposeBy(leaving);
     }
 
@@ -177,6 +178,18 @@ class StoreRenewalsTest {
         MappedStore second = renewedAndOverwritten(1_024);
         turn(2 * TURNS);
         assertThat(store()).isNotSameAs(second);
+    }
+
+    /** Its moments are half a second after the beginning, and each two seconds from then; this one is due after one. */
+    @Test
+    void aCopyThatIsDueWaitsForTheMomentOfItsReplica() {
+        renewedAndOverwritten(1_024);
+
+        turn(149);
+        assertThat(renewals.directories()).hasSize(1);
+
+        turn(1);
+        assertThat(renewals.directories()).hasSize(2);
     }
 
     private MappedStore renewedAndOverwritten(int payloadBytes) {
