@@ -35,7 +35,7 @@ final class ReplicationCommand implements Callable<Integer> {
     @Option(
             names = "--windows",
             split = ",",
-            defaultValue = "1,64,256",
+            defaultValue = "1,64,256,1024",
             paramLabel = "N",
             description = "Entries in flight, closed loop (default: ${DEFAULT-VALUE}).")
     private List<Integer> windows;

@@ -28,6 +28,8 @@ final class ClientMain {
 
     /** Warms up and runs every cell; says each as a {@link CellLine}, and why entries failed if some did. */
     static void run(Load load, LoadLoop loop, LogClient client, Consumer<String> lines) {
+        // What a size needs is made now: a request of another kind after the warm-up would undo much of it.
+        load.sizes().forEach(client::entryBytes);
         client.entryBytes(load.sizes().getFirst());
         loop.withWindow(client, WARM_UP_WINDOW, load.warmUpSeconds());
         for (int size : load.sizes()) {

@@ -9,7 +9,9 @@ import io.grape.client.WriteCallback;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 
 /**
@@ -27,6 +29,8 @@ final class GrapeLogClient implements LogClient {
     private final Outcomes outcomes;
     private final ManyToManyConcurrentArrayQueue<Reply> replies =
             new ManyToManyConcurrentArrayQueue<>(2 * ClientConfig.MAX_IN_FLIGHT_LIMIT);
+    private final Map<Integer, CollectionInfo> collections = new HashMap<>();
+
     private CollectionInfo collection;
     private PointBatch batch;
     private float[] vector;
@@ -67,7 +71,8 @@ final class GrapeLogClient implements LogClient {
     @Override
     public void entryBytes(int bytes) {
         int dimension = Math.max(1, bytes / Float.BYTES);
-        collection = client.createCollection("replication-" + dimension, dimension, Metric.DOT);
+        collection = collections.computeIfAbsent(
+                dimension, _ -> client.createCollection("replication-" + dimension, dimension, Metric.DOT));
         batch = new PointBatch(dimension);
         vector = new float[dimension];
     }
