@@ -144,13 +144,14 @@ public final class InstallBenchmark {
     private Report measure(Path home) throws IOException {
         CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
         write(collection, 0, 20);
-        int leader = status(1).leaderNodeId();
-        int follower = leader % NODES + 1;
+
         OpenLoop arrivals = arrivals(collection);
         // A follower that is paused in the middle of its warm-up would go on with it beside the snapshot.
         bench.awaitWarm();
         arrivals.until(after(settings.seconds() / 2));
 
+        int leader = status(1).leaderNodeId();
+        int follower = leader % NODES + 1;
         leave(follower);
         long stoppedAt = status(leader).lastIndex();
         write(collection, 1, settings.batches());

@@ -8,12 +8,16 @@ public final class Jcmd {
     private Jcmd() {}
 
     /**
-     * Runs one, and returns what it printed.
+     * Runs them one after the other, and returns what they printed. Each call starts a JVM.
      *
      * @throws IOException if it fails
      */
-    public static String run(long pid, String command) throws IOException {
+    public static String run(long pid, String... commands) throws IOException {
         return Program.run(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), command);
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
+                Long.toString(pid),
+                String.join("\n", commands));
     }
 }

@@ -42,9 +42,9 @@ final class NodeProbe {
     }
 
     Sample sample(double seconds) throws IOException {
-        Jcmd.run(pid, "GC.run");
+
         double heapKib = 0;
-        for (String line : Jcmd.run(pid, "GC.heap_info").lines().toList()) {
+        for (String line : Jcmd.run(pid, "GC.run", "GC.heap_info").lines().toList()) {
             if (!line.contains("etaspace") && !line.contains("class space")) {
                 Matcher used = HEAP_USED.matcher(line);
                 heapKib += used.find() ? Long.parseLong(used.group(1)) : 0;
