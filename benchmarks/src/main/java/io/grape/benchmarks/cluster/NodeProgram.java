@@ -17,14 +17,20 @@ public final class NodeProgram {
      * @param options of the JVM, in place of those of the launcher for heap and collector
      */
     public static List<String> of(List<String> options) {
+        return of(GrapeCli.class, options);
+    }
+
+    /** The same for a main class of this module that needs no other library than a node does, and changes no class. */
+    public static List<String> of(Class<?> main, List<String> options) {
         String home = System.getProperty("grape.home");
         Path launcher = Path.of(home == null ? "." : home, "grape").toAbsolutePath();
         return home == null || !Files.isExecutable(launcher)
-                ? JavaCommand.of(GrapeCli.class.getName(), options)
+                ? JavaCommand.of(main.getName(), options)
                 // Each replaces itself by the next: the process that is started becomes the node.
                 : List.of(
                         "/usr/bin/env",
                         "GRAPE_BUILD=off",
+                        "GRAPE_BENCH_NODE=" + (main.equals(GrapeCli.class) ? "" : main.getName()),
                         "GRAPE_JAVA_OPTS=" + String.join(" ", options),
                         launcher.toString());
     }

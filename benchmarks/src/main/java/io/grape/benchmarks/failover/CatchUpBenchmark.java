@@ -8,7 +8,6 @@ import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.cluster.Scrape;
-import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -17,13 +16,10 @@ import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
-import io.grape.node.cli.GrapeCli;
 import io.grape.node.demo.ClusterWatch;
 import io.grape.node.demo.cluster.Await;
-import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -42,7 +37,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class CatchUpBenchmark {
     private static final int NODES = 3;
-    private static final int NEW_NODE = NODES + 1;
+
     private static final int DIMENSION = 100;
     private static final int WINDOW = 128;
     private static final int BACKGROUND_RATE = 200;
@@ -120,7 +115,7 @@ public final class CatchUpBenchmark {
         report.rounds("two seconds cut off", partitions);
         progress.println("catch-up after partitions is done");
         progress.flush();
-        report.row("a new node, empty disk", onAnEmptyDisk(home));
+        report.row("a new node, empty disk", onAnEmptyDisk());
         return report;
     }
 
@@ -163,51 +158,25 @@ public final class CatchUpBenchmark {
     }
 
     /** A wiped node may not come back under its number: it leaves, and another one joins. */
-    private double[] onAnEmptyDisk(Path home) throws IOException {
+    private double[] onAnEmptyDisk() throws IOException {
         int gone = NODES;
         cluster.processes().kill(gone);
+        cluster.processes().retire(gone);
         client.admin().forceRemoveNode(gone);
-        String endpoint = "127.0.0.1:" + FreePorts.find(1).getFirst();
-        Path directory = Files.createDirectories(home.resolve("node-" + NEW_NODE));
-        Path configuration = directory.resolve("node.yaml");
-        String members = Files.readString(home.resolve("node-1").resolve("node.yaml"))
-                .replaceFirst("id: 1\n", "id: " + NEW_NODE + "\n")
-                .replace("node-1", "node-" + NEW_NODE)
-                .replace(
-                        "data:\n",
-                        "    - { id: " + NEW_NODE + ", endpoint: \"" + endpoint + "\", joining: true }\ndata:\n");
-        Files.writeString(configuration, members);
-        client.admin().addNode(NEW_NODE, endpoint);
+        int node = cluster.addGuest();
+        client.admin().addNode(node, cluster.processes().endpoint(node));
         Map<Integer, Long> wanted = commits(gone);
         long beginNs = System.nanoTime();
-        try (ChildJvm process = ChildJvm.start(
-                GrapeCli.class,
-                BenchCluster.DEFAULT_HEAP,
-                directory.resolve("node.log"),
-                List.of(
-                        "serve",
-                        "--config",
-                        configuration.toString(),
-                        "--stop-with",
-                        Long.toString(ProcessHandle.current().pid())))) {
-            Await.until("the new node to be known", BenchCluster.PATIENCE, () -> {
-                if (!process.isRunning()) {
-                    throw new IllegalStateException("the new node ended; see " + directory.resolve("node.log"));
-                }
-                return client.memberIds().contains(NEW_NODE);
-            });
-            return untilApplied(NEW_NODE, endpoint, wanted, beginNs, sum(wanted), 0);
-        }
-    }
-
-    private double[] caughtUp(int node, Map<Integer, Long> wanted, long beginNs, long missed, double snapshots)
-            throws IOException {
-        return untilApplied(node, cluster.processes().endpoint(node), wanted, beginNs, missed, snapshots);
+        cluster.start(node);
+        Await.until("the new node to be known", BenchCluster.PATIENCE, () -> {
+            cluster.processes().requireRunning();
+            return client.memberIds().contains(node);
+        });
+        return caughtUp(node, wanted, beginNs, sum(wanted), 0);
     }
 
     /** Writes go on while it catches up, on a thread of their own: a node that does not answer yet holds up whoever asks it. */
-    private double[] untilApplied(
-            int node, String endpoint, Map<Integer, Long> wanted, long beginNs, long missed, double snapshots)
+    private double[] caughtUp(int node, Map<Integer, Long> wanted, long beginNs, long missed, double snapshots)
             throws IOException {
         AtomicReference<Outcome> written = new AtomicReference<>(Outcome.NONE);
         OpenLoop writes = new OpenLoop(BACKGROUND_RATE, number -> write());
@@ -222,7 +191,8 @@ public final class CatchUpBenchmark {
             }
             seconds = (System.nanoTime() - beginNs) / 1e9;
         }
-        double installed = Scrape.of(endpoint).sum("grape_snapshots_installed_total") - snapshots;
+        double installed =
+                Scrape.of(cluster.processes().endpoint(node)).sum("grape_snapshots_installed_total") - snapshots;
         return new double[] {
             seconds,
             answersAfter[0],
@@ -236,7 +206,7 @@ public final class CatchUpBenchmark {
     private boolean hasApplied(int node, Map<Integer, Long> wanted, long beginNs, double[] answersAfter) {
         boolean all = true;
         for (Map.Entry<Integer, Long> group : wanted.entrySet()) {
-            Optional<NodeStatus> status = status(node, group.getKey());
+            Optional<NodeStatus> status = watch.status(node, group.getKey());
             if (status.isPresent() && Double.isNaN(answersAfter[0])) {
                 answersAfter[0] = (System.nanoTime() - beginNs) / 1e9;
             }
@@ -245,20 +215,6 @@ public final class CatchUpBenchmark {
                             .isPresent();
         }
         return all;
-    }
-
-    private Optional<NodeStatus> status(int node, int groupId) {
-        if (node <= NODES) {
-            return watch.status(node, groupId);
-        }
-        try {
-            return Optional.of(client.node(node)
-                    .statusAsync(groupId)
-                    .orTimeout(1, TimeUnit.SECONDS)
-                    .join());
-        } catch (CompletionException silent) {
-            return Optional.empty();
-        }
     }
 
     private static long sum(Map<Integer, Long> indexes) {

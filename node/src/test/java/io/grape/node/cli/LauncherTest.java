@@ -120,6 +120,20 @@ class LauncherTest {
     }
 
     @Test
+    void aNodeOfABenchmarkIsStartedAsOthersAreWithItsJarBehindTheirs() throws Exception {
+        launch(root.resolve("grape"), "bench");
+        String usual = launch(root.resolve("grape"), "serve").output();
+
+        Outcome own = execute(
+                List.of("env", "GRAPE_BENCH_NODE=a.Node", root.resolve("grape").toString(), "serve"), directory);
+
+        Path jar = root.resolve("benchmarks/target/grape-benchmarks-0.1.0.jar");
+        assertThat(own.output())
+                .contains("<a.Node>")
+                .isEqualTo(usual.replace(">\n<io.grape.node.cli.GrapeCli>", ":" + jar + ">\n<a.Node>"));
+    }
+
+    @Test
     void aFailedBuildIsShownAndNothingIsRun() throws Exception {
         script("mvnw", "echo what went wrong\nexit 1\n");
         Outcome outcome = launch(root.resolve("grape"), "--version");

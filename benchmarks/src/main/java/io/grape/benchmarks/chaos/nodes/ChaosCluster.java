@@ -2,9 +2,11 @@ package io.grape.benchmarks.chaos.nodes;
 
 import io.grape.benchmarks.chaos.network.Network;
 import io.grape.benchmarks.cluster.Directories;
+import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.benchmarks.process.Program;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.Hosts;
+import io.grape.node.demo.cluster.JavaCommand;
 import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +60,16 @@ public final class ChaosCluster implements AutoCloseable {
         public static Build shipped(List<String> jvmOptions) {
             return new Build(jvmOptions, "", Disks.SHARED, false, null);
         }
+
+        /** A defect changes a class before it is loaded, and the launcher's cache has them loaded from the start. */
+        private List<String> program() {
+            if (defect == null) {
+                return NodeProgram.of(ChaosNode.class, jvmOptions);
+            }
+            List<String> options = new ArrayList<>(jvmOptions);
+            options.add("-D" + ChaosNode.DEFECT + "=" + defect.commandName());
+            return JavaCommand.of(ChaosNode.class.getName(), options);
+        }
     }
 
     private ChaosCluster(LocalCluster cluster, Path directory, Disks kind, @Nullable Network network) {
@@ -74,13 +86,9 @@ public final class ChaosCluster implements AutoCloseable {
      * @throws IOException if they cannot be started
      */
     public static ChaosCluster start(Path directory, int nodes, Build build) throws IOException {
-        List<String> options = new ArrayList<>(build.jvmOptions());
-        if (build.defect() != null) {
-            options.add("-D" + ChaosNode.DEFECT + "=" + build.defect().commandName());
-        }
         Network network = build.hasNetwork() ? Network.create() : null;
         LocalCluster cluster = LocalCluster.create(
-                new ClusterSpec(nodes, directory, ChaosNode.class.getName(), "force", options),
+                new ClusterSpec(nodes, directory, build.program(), "force"),
                 network == null ? Hosts.LOOPBACK : network,
                 false);
         ChaosCluster chaos = new ChaosCluster(cluster, directory, build.disks(), network);
