@@ -42,7 +42,6 @@ final class NodeProbe {
     }
 
     Sample sample(double seconds) throws IOException {
-
         double heapKib = 0;
         for (String line : Jcmd.run(pid, "GC.run", "GC.heap_info").lines().toList()) {
             if (!line.contains("etaspace") && !line.contains("class space")) {
