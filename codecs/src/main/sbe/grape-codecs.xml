@@ -418,6 +418,10 @@
         <field name="groupCount" id="2" type="int32" description="Number of data groups, with the ids from 1"/>
         <field name="hashVersion" id="3" type="int32" description="Version of the hash that maps ids to shards"/>
     </sbe:message>
+    <sbe:message name="SetLimits" id="73" sinceVersion="3" description="A command that only a leader proposes: the limits by which the entries behind it are applied">
+        <field name="maxClients" id="1" type="int32" description="Clients whose writes the group remembers; 4,096 in a new log"/>
+        <field name="maxCollections" id="2" type="int32" description="Collections that may live at once; 64 in a new log"/>
+    </sbe:message>
     <sbe:message name="SetCatalog" id="72" sinceVersion="3" description="A command that only the leader of a data group proposes: the collections as group 0 has them">
         <field name="revision" id="1" type="int64" description="Index of the entry of group 0 that changed the collections last; an older one changes nothing"/>
         <field name="nextCollectionId" id="2" type="int32" description="No collection had this id or a later one"/>

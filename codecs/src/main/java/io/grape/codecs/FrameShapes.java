@@ -52,6 +52,7 @@ import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.SetCatalogDecoder;
+import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.TimeAdvanceDecoder;
@@ -182,6 +183,7 @@ final class FrameShapes {
 
     private static void commands() {
         put(TimeAdvanceDecoder.TEMPLATE_ID, block(TimeAdvanceDecoder.BLOCK_LENGTH));
+        put(SetLimitsDecoder.TEMPLATE_ID, block(SetLimitsDecoder.BLOCK_LENGTH));
         put(
                 ChangeNodeDecoder.TEMPLATE_ID,
                 block(ChangeNodeDecoder.BLOCK_LENGTH)

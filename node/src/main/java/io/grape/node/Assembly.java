@@ -33,6 +33,7 @@ import io.grape.node.session.SessionPolicy;
 import io.grape.node.session.SessionRegistry;
 import io.grape.node.state.Activity;
 import io.grape.node.state.NoStore;
+import io.grape.node.state.StateLimits;
 import io.grape.node.state.StateMachine;
 import io.grape.node.state.StoreFactory;
 import io.grape.node.upkeep.Upkeep;
@@ -246,8 +247,8 @@ final class Assembly {
         return keep(new StateMachine(
                 isMetadata ? NoStore::create : factory,
                 new ReplyPublisher(registry, groupId, () -> router.table().epoch(), applied),
-                config.limits().maxClients(),
-                config.limits().maxCollections(),
+                StateLimits.FIRST.maxClients(),
+                StateLimits.FIRST.maxCollections(),
                 isMetadata ? new ClusterState(router) : UpkeepParts.ownedShards(groupId, firstTable, digests)));
     }
 

@@ -45,6 +45,10 @@ final class TestNodes implements AutoCloseable {
     }
 
     void start(int nodeId) {
+        start(nodeId, NodeLimits.defaults());
+    }
+
+    void start(int nodeId, NodeLimits limits) {
         NodeConfig config = new NodeConfig(
                 nodeId,
                 members,
@@ -53,7 +57,7 @@ final class TestNodes implements AutoCloseable {
                 new NodeTiming(100, 2_000, 10),
                 new JournalSettings(4, 1, checkpoints),
                 AeronSettings.embedded(),
-                NodeLimits.defaults(),
+                limits,
                 new GroupSettings(1024, 1),
                 IndexSettings.defaults(),
                 OperationSettings.embedded());

@@ -233,7 +233,7 @@ public final class ConfigKeys {
                     "limits",
                     "max-collections",
                     COUNT,
-                    "Collections that live at once; must be equal on all nodes",
+                    "Collections that live at once; the value of a group's leader counts, through its log",
                     config -> config.limits().maxCollections()),
             new ConfigKey(
                     "limits",
@@ -245,7 +245,7 @@ public final class ConfigKeys {
                     "limits",
                     "max-clients",
                     COUNT,
-                    "Clients whose writes are remembered for exactly-once; must be equal on all nodes",
+                    "Clients whose writes are remembered for exactly-once; the value of a group's leader counts, through its log",
                     config -> config.limits().maxClients()),
             new ConfigKey(
                     "limits",

@@ -8,8 +8,8 @@ package io.grape.node.config;
  * @param maxK             neighbours of one search
  * @param maxPayloadLength bytes of one point's payload
  * @param maxSessions      open sessions
- * @param maxClients       clients whose sequences the replicated state remembers; must be equal on all nodes
- * @param maxCollections   live collections; must be equal on all nodes
+ * @param maxClients       clients whose sequences the replicated state remembers; the leader's counts
+ * @param maxCollections   live collections; the leader's counts
  * @param maxDimension     dimension of a new collection
  * @param inFlightBytes    writes that may be in a group's log and not committed
  * @param budgetBytes      off-heap bytes of one collection

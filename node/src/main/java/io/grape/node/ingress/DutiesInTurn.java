@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Duties of many groups that are due every few seconds: some have their turn now, the others next. A thousand idle groups would
- * otherwise cost two thousand looks each time, more than all else that an idle node does.
+ * otherwise cost three thousand looks each time, more than all else that an idle node does.
  */
 final class DutiesInTurn implements InboundDuty {
     /** Duties that are looked at at a time. */

@@ -15,6 +15,7 @@ import io.grape.node.rebalance.RebalanceDesk;
 import io.grape.node.rebalance.RebalanceDuty;
 import io.grape.node.session.ReplyPublisher;
 import io.grape.node.session.SessionManager;
+import io.grape.node.state.StateLimits;
 import io.grape.node.upkeep.Upkeep;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRing;
@@ -48,7 +49,7 @@ public record Ingress(
     static final long NO_SESSION = -1;
 
     /**
-     * Makes the agent, with what the node does on its own account: time in each group's log, the catalog in the data groups, and
+     * Makes the agent, with what the node does on its own account: time and limits in each group's log, the catalog in the data groups, and
      * shards that move.
      */
     public InboundAgent agent(InboundDuty... others) {
@@ -72,8 +73,11 @@ public record Ingress(
                 (groupId, command, length) -> ring.offerProposal(groupId, NO_SESSION, 0, command, 0, length);
         List<InboundDuty> duties = new ArrayList<>(List.of(others));
         List<InboundDuty> ofGroups = new ArrayList<>();
+        StateLimits wanted =
+                new StateLimits(scope.limits().maxClients(), scope.limits().maxCollections());
         for (HostedGroup group : groups.all()) {
             ofGroups.add(clockOf(group, proposals));
+            ofGroups.add(new LimitsDuty(group, wanted, proposals));
         }
         Upkeep upkeep = scope.upkeep().apply(groups.router());
         duties.add(upkeep.peers()::doWork);

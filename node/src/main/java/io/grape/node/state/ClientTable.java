@@ -33,13 +33,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientTable {
     private final Long2ObjectHashMap<ClientWindow> windows = new Long2ObjectHashMap<>();
-    private final int maxClients;
+    private int maxClients;
     private long forgottenThrough;
     private long timeMs;
     private long windowsHash;
 
     ClientTable(int maxClients) {
         this.maxClients = maxClients;
+    }
+
+    /** Sets from how many clients on a new one takes the place of another. */
+    void maxClients(int most) {
+        maxClients = most;
     }
 
     /**
@@ -80,7 +85,7 @@ final class ClientTable {
     private void evictLeastRecent() {
         ClientWindow oldest = null;
         for (ClientWindow window : windows.values()) {
-            if (oldest == null || window.lastUsedIndex() < oldest.lastUsedIndex()) {
+            if (oldest == null || isOlder(window, oldest)) {
                 oldest = window;
             }
         }
@@ -88,6 +93,13 @@ final class ClientTable {
             forget(oldest);
             windows.remove(oldest.clientId());
         }
+    }
+
+    /** The clients that came with a shard have one index. The order of the map must not choose among them: a checkpoint does not keep it. */
+    private static boolean isOlder(ClientWindow one, ClientWindow other) {
+        return one.lastUsedIndex() == other.lastUsedIndex()
+                ? one.clientId() < other.clientId()
+                : one.lastUsedIndex() < other.lastUsedIndex();
     }
 
     /**

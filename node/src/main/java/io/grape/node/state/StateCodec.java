@@ -12,22 +12,25 @@ import org.agrona.ExpandableArrayBuffer;
  * Catalog and clients as bytes: the part of the state that is not in stores.
  *
  * <pre>
- * State v3, little-endian
+ * State v4, little-endian; v3 had no limits
  * offset  size  field             meaning
  *      0     4  nextCollectionId  no collection had this id or a later one
- *      4     4  version           3
+ *      4     4  version           4
  *      8     8  catalogRevision   index of the entry of group 0 that changed the collections last
  *     16     4  collections       number
  *      +     *  collection        int id, int dimension, int metric (wire code), int nameBytes, UTF-8 name
  *      +     4  commandBytes      length
  *      +     *  commands          what the group replicates beside points, see GroupCommands
  *      +     *  clients           see ClientTable
+ *      +     8  limits            int maxClients, int maxCollections
  * </pre>
  *
  * <p>Equal states have equal bytes. Thread: the apply agent's.
  */
 public final class StateCodec {
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
+    private static final int VERSION_WITHOUT_LIMITS = 3;
+    private static final int VERSION_OFFSET = Integer.BYTES;
 
     private static final int REVISION_OFFSET = 2 * Integer.BYTES;
 
@@ -51,7 +54,12 @@ public final class StateCodec {
     }
 
     static byte[] encode(
-            int nextCollectionId, long catalogRevision, Catalog catalog, byte[] commands, ClientTable clients) {
+            int nextCollectionId,
+            long catalogRevision,
+            Catalog catalog,
+            byte[] commands,
+            ClientTable clients,
+            StateLimits limits) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096);
         List<Collection> collections = catalog.all();
         int at = putInt(out, 0, nextCollectionId);
@@ -71,6 +79,8 @@ public final class StateCodec {
         at = putInt(out, at, commands.length);
         out.putBytes(at, commands);
         at = clients.encode(out, at + commands.length);
+        at = putInt(out, at, limits.maxClients());
+        at = putInt(out, at, limits.maxCollections());
         byte[] bytes = new byte[at];
         out.getBytes(0, bytes);
         return bytes;
@@ -83,9 +93,9 @@ public final class StateCodec {
 
     /** Returns the collections; {@link #decodeCommands} reads what follows in {@code state}. */
     static List<CollectionShape> decodeCollections(ByteBuffer state) {
-        state.order(ByteOrder.LITTLE_ENDIAN).position(Integer.BYTES);
+        state.order(ByteOrder.LITTLE_ENDIAN).position(VERSION_OFFSET);
         int version = state.getInt();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITHOUT_LIMITS) {
             throw new IllegalArgumentException("state of version " + version + ", this one reads " + VERSION);
         }
         state.getLong();
@@ -107,5 +117,12 @@ public final class StateCodec {
         byte[] commands = new byte[state.getInt()];
         state.get(commands);
         return commands;
+    }
+
+    /** Returns what follows the clients. */
+    static StateLimits decodeLimits(ByteBuffer state) {
+        return state.getInt(VERSION_OFFSET) == VERSION_WITHOUT_LIMITS
+                ? StateLimits.FIRST
+                : new StateLimits(state.getInt(), state.getInt());
     }
 }

@@ -9,12 +9,11 @@ import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.SetCatalogDecoder;
+import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.TimeAdvanceDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
-import io.grape.node.request.UpsertView;
 import io.grape.raft.pipeline.EntryApplier;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -33,20 +32,18 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private final ClientWrites writes;
     private final ExpectedVersions expected = new ExpectedVersions();
     private final StoreFactory stores;
-    private final int maxCollections;
     private final GroupCommands commands;
     private final HandoffSteps steps = new HandoffSteps();
-    private final Ownership ownership;
+    private final PointWrites points;
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final UpsertView upsert = new UpsertView();
-    private final DeleteDecoder delete = new DeleteDecoder();
     private final CreateCollectionDecoder create = new CreateCollectionDecoder();
     private final DropCollectionDecoder drop = new DropCollectionDecoder();
     private final RenameCollectionDecoder rename = new RenameCollectionDecoder();
     private final TimeAdvanceDecoder advance = new TimeAdvanceDecoder();
 
     private volatile Catalog catalog = Catalog.EMPTY;
+    private volatile StateLimits limits;
     /** Odd while an entry is being applied; every index is applied once and in order, so half of it is the index. */
     private volatile long version;
 
@@ -60,8 +57,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /**
      * @param stores         makes the stores of new collections
      * @param replies        hears what became of each write
-     * @param maxClients     clients whose sequences are remembered
-     * @param maxCollections collections that may live at once
+     * @param maxClients     clients whose sequences are remembered until the log says otherwise; the same for all replicas
+     * @param maxCollections collections that may live at once, likewise
      */
     public StateMachine(StoreFactory stores, Replies replies, int maxClients, int maxCollections) {
         this(stores, replies, maxClients, maxCollections, GroupCommands.NONE);
@@ -71,10 +68,10 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     public StateMachine(
             StoreFactory stores, Replies replies, int maxClients, int maxCollections, GroupCommands commands) {
         this.commands = commands;
-        this.ownership = new Ownership(commands);
         this.stores = stores;
         this.writes = new ClientWrites(new ClientTable(maxClients), replies);
-        this.maxCollections = maxCollections;
+        this.points = new PointWrites(writes, commands, expected);
+        this.limits = new StateLimits(maxClients, maxCollections);
         commands.bind(new StateRows(this::catalog, writes));
     }
 
@@ -86,6 +83,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Returns the collections as of the last applied entry. Any thread. */
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Returns the limits as of the last applied entry. Any thread. */
+    public StateLimits limits() {
+        return limits;
     }
 
     /** Returns which entries changed something. Any thread, for what is applied. */
@@ -122,7 +124,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Returns all of the state that is not in stores, as bytes. Thread: the apply agent's. */
     public byte[] save() {
-        return StateCodec.encode(nextCollectionId, catalogRevision, catalog, commands.save(), writes.clients());
+        return StateCodec.encode(nextCollectionId, catalogRevision, catalog, commands.save(), writes.clients(), limits);
     }
 
     /**
@@ -146,6 +148,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         writes.effects().reset(appliedIndex);
         commands.load(StateCodec.decodeCommands(bytes));
         writes.load(bytes);
+        limit(StateCodec.decodeLimits(bytes));
         nextCollectionId = StateCodec.nextCollectionId(state);
         catalog = next;
         catalogRevision = StateCodec.catalogRevision(state);
@@ -164,14 +167,15 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         if (entryType == EntryType.COMMAND.value()) {
             header.wrap(payload, offset);
             switch (header.templateId()) {
-                case UpsertDecoder.TEMPLATE_ID -> onUpsert(payload, offset);
-                case DeleteDecoder.TEMPLATE_ID -> onDelete(payload, offset);
+                case UpsertDecoder.TEMPLATE_ID -> points.upsert(index, catalog, payload, offset);
+                case DeleteDecoder.TEMPLATE_ID -> points.delete(index, catalog, payload, offset);
                 case CreateCollectionDecoder.TEMPLATE_ID -> onCreate(payload, offset);
                 case DropCollectionDecoder.TEMPLATE_ID -> onDrop(payload, offset);
                 case RenameCollectionDecoder.TEMPLATE_ID -> onRename(payload, offset);
                 case TimeAdvanceDecoder.TEMPLATE_ID -> onTimeAdvance(payload, offset);
                 case ChangeNodeDecoder.TEMPLATE_ID -> onChangeNode(payload, offset);
                 case SetCatalogDecoder.TEMPLATE_ID -> onSetCatalog(CatalogEntry.decode(payload, offset));
+                case SetLimitsDecoder.TEMPLATE_ID -> limit(StateLimits.decode(payload, offset));
                 default -> onOther(header.templateId(), payload, offset, length);
             }
         }
@@ -187,109 +191,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         // Skipping it would let this replica's state differ from that of a replica that knows the command.
         throw new IllegalStateException("entry " + index + " holds command " + templateId
                 + ", which this version does not know: run the version that wrote it, or a newer one");
-    }
-
-    @HotPath
-    private void onUpsert(DirectBuffer payload, int offset) {
-        upsert.wrap(payload, offset);
-        UpsertDecoder fields = upsert.fields();
-        ClientWindow window = writes.begin(
-                index,
-                fields.sessionId(),
-                fields.correlationId(),
-                fields.clientId(),
-                fields.sequence(),
-                fields.acknowledgedThrough(),
-                fields.knownIndex());
-        if (window == null) {
-            return;
-        }
-        Collection collection = catalog.byId(fields.collectionId());
-        if (collection == null) {
-            writes.finishRefused(window, ErrorCode.UNKNOWN_COLLECTION);
-            return;
-        }
-        if (collection.dimension() != upsert.dimension()) {
-            writes.finishRefused(window, ErrorCode.DIMENSION_MISMATCH);
-            return;
-        }
-        ErrorCode judged = ownership.judge(collection.id(), upsert);
-        if (judged != ErrorCode.OK) {
-            writes.finishDisowned(window, judged);
-            return;
-        }
-        if (!expected.hold(collection, upsert)) {
-            writes.finishMismatched(window, expected.point(), expected.version());
-            return;
-        }
-        CollectionStore store = collection.store();
-        int payloadOffset = upsert.payloadsOffset();
-        int count = upsert.count();
-        store.announce(count, payload, upsert.vectorOffset(0));
-        for (int i = 0; i < count; i++) {
-            int payloadLength = upsert.payloadLength(i);
-            store.upsert(
-                    upsert.idMost(i),
-                    upsert.idLeast(i),
-                    commands.versionOf(collection.id(), upsert.idMost(i), upsert.idLeast(i), index),
-                    payload,
-                    upsert.vectorOffset(i),
-                    payload,
-                    payloadOffset,
-                    payloadLength);
-            payloadOffset += payloadLength;
-        }
-        if (commands.watchesChanges()) {
-            for (int i = 0; i < count; i++) {
-                commands.changed(collection.id(), upsert.idMost(i), upsert.idLeast(i), index);
-            }
-        }
-        writes.finish(window, count);
-    }
-
-    @HotPath
-    private void onDelete(DirectBuffer payload, int offset) {
-        delete.wrapAndApplyHeader(payload, offset, header);
-        ClientWindow window = writes.begin(
-                index,
-                delete.sessionId(),
-                delete.correlationId(),
-                delete.clientId(),
-                delete.sequence(),
-                delete.acknowledgedThrough(),
-                delete.knownIndex());
-        if (window == null) {
-            return;
-        }
-        Collection collection = catalog.byId(delete.collectionId());
-        if (collection == null) {
-            writes.finishRefused(window, ErrorCode.UNKNOWN_COLLECTION);
-            return;
-        }
-        ErrorCode judged = ownership.judge(collection.id(), delete.points());
-        if (judged != ErrorCode.OK) {
-            writes.finishDisowned(window, judged);
-            return;
-        }
-        delete.wrapAndApplyHeader(payload, offset, header);
-        if (!expected.hold(collection, delete.points())) {
-            writes.finishMismatched(window, expected.point(), expected.version());
-            return;
-        }
-        delete.wrapAndApplyHeader(payload, offset, header);
-        int removed = 0;
-        boolean watched = commands.watchesChanges();
-        DeleteDecoder.PointsDecoder points = delete.points();
-        while (points.hasNext()) {
-            PointIdDecoder id = points.next().id();
-            if (watched) {
-                commands.changed(collection.id(), id.most(), id.least(), index);
-            }
-            if (collection.store().delete(id.most(), id.least(), index)) {
-                removed++;
-            }
-        }
-        writes.finish(window, removed);
     }
 
     private void onCreate(DirectBuffer payload, int offset) {
@@ -310,7 +211,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             }
             return;
         }
-        if (catalog.size() >= maxCollections) {
+        if (catalog.size() >= limits.maxCollections()) {
             writes.finishRefused(window, ErrorCode.COLLECTION_LIMIT);
             return;
         }
@@ -410,6 +311,12 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         }
     }
 
+    /** Lower limits take nothing away that is there. */
+    private void limit(StateLimits next) {
+        writes.clients().maxClients(next.maxClients());
+        limits = next;
+    }
+
     /** Time passes for all replicas alike, and clients that wrote nothing for long are forgotten. */
     private void onTimeAdvance(DirectBuffer payload, int offset) {
         advance.wrapAndApplyHeader(payload, offset, header);
@@ -425,7 +332,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         for (int attempt = 0; attempt < 1_000; attempt++) {
             long before = version;
             if ((before & 1) == 0) {
-                long hash = commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L;
+                long hash = commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash();
                 sample.set(before / 2, catalog.hash() + writes.clients().hash() + hash, catalog.points());
                 if (version == before) {
                     return true;

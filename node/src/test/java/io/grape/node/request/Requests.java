@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.TimeAdvanceEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.node.state.StateLimits;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -134,6 +135,11 @@ public final class Requests {
         }
         length = MessageHeaderEncoder.ENCODED_LENGTH + delete.encodedLength();
         expectedVersion = UpsertView.ANY_VERSION;
+        return this;
+    }
+
+    public Requests limits(int maxClients, int maxCollections) {
+        length = new StateLimits(maxClients, maxCollections).encode(buffer);
         return this;
     }
 
