@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
@@ -158,7 +159,10 @@ public final class ChaosRun {
         Path directory = settings.directory().toAbsolutePath().resolve("chaos-" + settings.seed());
         Directories.remove(directory);
         BrokenBuild defect = settings.defect() == null ? null : BrokenBuild.of(settings.defect());
-        String configuration = SHORT_LOGS + (settings.hasSecret() ? secretIn(directory) : "");
+        String ofAll = SHORT_LOGS + (settings.hasSecret() ? secretIn(directory) : "");
+        // Each new leader has other limits to bring into its log.
+        IntFunction<String> configuration = node ->
+                ofAll + "limits:\n  max-clients: " + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
         ChaosCluster.Build build = new ChaosCluster.Build(
                 ChaosCluster.SHORT_LIVED, configuration, settings.disks(), Network.isOurs(), defect);
         ChaosResult result;

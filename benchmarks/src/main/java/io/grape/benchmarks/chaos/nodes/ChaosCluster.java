@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
@@ -45,20 +46,20 @@ public final class ChaosCluster implements AutoCloseable {
      * What the nodes are like.
      *
      * @param jvmOptions    of each process
-     * @param configuration sections of YAML that are added to that of each
+     * @param configuration sections of YAML that are added to that of each, by its id
      * @param disks         under their data
      * @param hasNetwork    whether each has a host in a {@link Network}; else they are on loopback
      * @param defect        that they have, or null
      */
     public record Build(
             List<String> jvmOptions,
-            String configuration,
+            IntFunction<String> configuration,
             Disks disks,
             boolean hasNetwork,
             @Nullable BrokenBuild defect) {
         /** Returns nodes as they are shipped. */
         public static Build shipped(List<String> jvmOptions) {
-            return new Build(jvmOptions, "", Disks.SHARED, false, null);
+            return new Build(jvmOptions, _ -> "", Disks.SHARED, false, null);
         }
 
         /** A defect changes a class before it is loaded, and the launcher's cache has them loaded from the start. */
@@ -95,7 +96,9 @@ public final class ChaosCluster implements AutoCloseable {
         try {
             for (int node = 1; node <= nodes; node++) {
                 Files.writeString(
-                        chaos.home(node).resolve("node.yaml"), build.configuration(), StandardOpenOption.APPEND);
+                        chaos.home(node).resolve("node.yaml"),
+                        build.configuration().apply(node),
+                        StandardOpenOption.APPEND);
                 chaos.equip(node);
             }
             cluster.startAll();
