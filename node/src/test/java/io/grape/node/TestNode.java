@@ -28,7 +28,8 @@ public final class TestNode {
         this(directory, shards, groups, NodeLimits.defaults());
     }
 
-    TestNode(Path directory, int shards, int groups, NodeLimits limits) {
+    /** As given, with limits that are not the usual ones. */
+    public TestNode(Path directory, int shards, int groups, NodeLimits limits) {
         NodeConfig usual = NodeConfig.single(directory, port);
         this.config = new NodeConfig(
                 usual.nodeId(),

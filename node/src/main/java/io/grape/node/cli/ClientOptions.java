@@ -68,6 +68,8 @@ final class ClientOptions {
                 .responseHost(responseHost)
                 .connectTimeout(timeout)
                 .requestTimeout(timeout)
+                // A search takes a place for each group.
+                .maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT)
                 .credentials(credentials());
     }
 }

@@ -51,7 +51,9 @@ public final class Refusals {
             case EMPTY_BATCH -> "the batch holds no point";
             case PAYLOAD_TOO_LARGE -> "a payload is above 64 KiB";
             case COLLECTION_LIMIT -> "the cluster holds as many collections as it may: drop one first";
-            case MEMORY_LIMIT -> "the node's budget for vectors is used up: delete points or raise the budget";
+            case MEMORY_LIMIT ->
+                "the budget for vectors has no room for this and what may be in flight: delete points, raise"
+                        + " limits.budget-mib (which the groups share) or limits.node-budget-mib, or lower limits.in-flight-mib";
             case STORAGE_FULL -> "not enough free disk space: free some, then retry";
             case LEADERSHIP_LOST ->
                 "the node lost its leadership before the write was committed: send it to the new leader with the same sequence";
