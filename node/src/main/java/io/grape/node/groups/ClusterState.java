@@ -31,10 +31,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * What group 0 replicates beside the names of collections: what the cluster was formed with, and the shard table.
  *
  * <pre>
- * State v5, little-endian; v4 had 1 for any cluster that was formed, v3 no replicas besides
+ * State v4, little-endian; v3 had no replicas
  * offset  size  field       meaning
- *      0     4  version     5
- *      4     4  formed      data groups that the cluster was formed with; 0 until then
+ *      0     4  version     4
+ *      4     4  formed      1 once the cluster is formed
  *      8     8  epoch       of the table
  *     16     4  shardCount  power of two
  *     20     *  nodes       see NodeRegistry
@@ -50,11 +50,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Thread: the apply agent's writes; the router that it feeds is for any.
  */
 public final class ClusterState implements GroupCommands {
-    private static final int VERSION = 5;
+    private static final int VERSION = 4;
     private static final int VERSION_WITHOUT_REPLICAS = 3;
 
     private final ShardRouter router;
-    private final int firstGroups;
     private final ClusterReplicas replicas;
     private final MigrationTable migrations;
     private final RebalanceState rebalance = new RebalanceState();
@@ -79,9 +78,6 @@ public final class ClusterState implements GroupCommands {
     public ClusterState(ShardRouter router, HandoffGuards guards) {
         this.router = router;
         this.table = router.table();
-        this.firstGroups = (int) table.groups().stream()
-                .filter(group -> group.groupId() != HostedGroups.METADATA)
-                .count();
         this.replicas = new ClusterReplicas(table);
         this.migrations = new MigrationTable(guards);
         this.migrationsHash = migrations.hash();
@@ -253,26 +249,27 @@ public final class ClusterState implements GroupCommands {
         return live;
     }
 
-    private void onForm(FormClusterDecoder form) {
-        if (!formed) {
-            requireShape(form.shardCount(), form.groupCount(), form.hashVersion());
-            formed = true;
-        }
-    }
-
     /** Every node derives the first table from its own configuration: one that derived another must not go on. */
-    private void requireShape(int shards, int groups, int hashVersion) {
-        if (shards != table.shardCount() || groups != firstGroups || hashVersion != ShardHash.VERSION) {
+    private void onForm(FormClusterDecoder form) {
+        if (formed) {
+            return;
+        }
+        int groups = (int) table.groups().stream()
+                .filter(group -> group.groupId() != HostedGroups.METADATA)
+                .count();
+        if (form.shardCount() != table.shardCount()
+                || form.groupCount() != groups
+                || form.hashVersion() != ShardHash.VERSION) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster was formed with " + shards + " shards, " + groups + " groups and hash version "
-                            + hashVersion + ", this node was started with "
-                            + table.shardCount() + ", " + firstGroups + " and " + ShardHash.VERSION
-                            + ": set cluster.shards and cluster.groups to what the cluster was formed with,"
-                            + " and join or restore into an empty directory",
+                    "the cluster was formed with " + form.shardCount() + " shards, " + form.groupCount()
+                            + " groups and hash version " + form.hashVersion() + ", this node was started with "
+                            + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION
+                            + ": set cluster.shards and cluster.groups to what the cluster was formed with",
                     null);
         }
+        formed = true;
     }
 
     @Override
@@ -286,7 +283,7 @@ public final class ClusterState implements GroupCommands {
         ShardTable saved = table;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
         int at = putInt(out, 0, VERSION);
-        at = putInt(out, at, formed ? firstGroups : 0);
+        at = putInt(out, at, formed ? 1 : 0);
         out.putLong(at, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
         at = putInt(out, at + Long.BYTES, saved.shardCount());
         at = registry.encode(out, at);
@@ -362,16 +359,13 @@ public final class ClusterState implements GroupCommands {
     public void load(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         int version = in.getInt();
-        if (version > VERSION || version < VERSION_WITHOUT_REPLICAS) {
+        if (version != VERSION && version != VERSION_WITHOUT_REPLICAS) {
             throw new IllegalArgumentException("cluster state of version " + version + ", this one reads " + VERSION);
         }
-        int formedWith = in.getInt();
+        boolean wasFormed = in.getInt() == 1;
         long epoch = in.getLong();
         int shardCount = in.getInt();
-        if (formedWith > 0) {
-            // Who begins with a snapshot or a backup never sees the entry that formed the cluster.
-            requireShape(shardCount, version == VERSION ? formedWith : firstGroups, ShardHash.VERSION);
-        }
+        requireShards(shardCount);
         NodeRegistry savedRegistry = NodeRegistry.decode(in);
         install(readTable(in, epoch, shardCount));
         int balanced = in.getInt();
@@ -386,7 +380,22 @@ public final class ClusterState implements GroupCommands {
         migrations.decode(new UnsafeBuffer(state), in.position(), in.remaining());
         publish();
         registry = savedRegistry;
-        formed = formedWith > 0;
+        formed = wasFormed;
+    }
+
+    /**
+     * Who begins with a snapshot or a backup never sees the entry that formed the cluster. The groups are not compared: a node that is restored
+     * alone must be told of those that were made since.
+     */
+    private void requireShards(int shardCount) {
+        if (shardCount != table.shardCount()) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the cluster was formed with " + shardCount + " shards, this node was started with "
+                            + table.shardCount() + ": set cluster.shards, and join or restore into an empty directory",
+                    null);
+        }
     }
 
     @Override

@@ -21,16 +21,12 @@ import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.FirstTable;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Group 0 and two data groups on one node, without logs: what is proposed is applied when the test says so. */
 class CatalogSpreaderTest {
@@ -110,26 +106,23 @@ class CatalogSpreaderTest {
                 .isEqualTo(machines.get(0).catalog().byName("points").id());
     }
 
-    @ParameterizedTest
-    @CsvSource({"16, 1", "16, 3", "32, 2"})
-    void aNodeOfAnotherShapeStopsAtTheSnapshotOfAFormedCluster(int shards, int groups) {
-        Statuses.lead(statuses.get(0), true, 1);
-        spread();
-        ClusterState other = new ClusterState(new ShardRouter(FirstTable.of(shards, groups, List.of(0))));
+    @Test
+    void aNodeWithOtherShardsStopsAtASnapshot() {
+        ClusterState other = new ClusterState(new ShardRouter(FirstTable.of(32, 2, List.of(0))));
 
         assertThatThrownBy(() -> other.load(cluster.save()))
-                .hasMessageContaining("formed with 16 shards, 2 groups")
-                .hasMessageContaining("started with " + shards + ", " + groups);
+                .hasMessageContaining("formed with 16 shards, this node was started with 32");
     }
 
     @Test
-    void aStateThatOnlySaysThatItWasFormedIsRead() {
-        byte[] state = cluster.save();
-        ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN).putInt(4).putInt(1);
+    void aNodeThatIsRestoredAloneMayHaveMoreGroupsThanItsClusterWasFormedWith() {
+        Statuses.lead(statuses.get(0), true, 1);
+        spread();
+        ClusterState alone = new ClusterState(new ShardRouter(FirstTable.of(16, 3, List.of(0))));
 
-        cluster.load(state);
+        alone.load(cluster.save());
 
-        assertThat(cluster.isFormed()).isTrue();
+        assertThat(alone.isFormed()).isTrue();
     }
 
     @Test
