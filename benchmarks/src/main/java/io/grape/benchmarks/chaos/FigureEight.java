@@ -29,9 +29,9 @@ import java.util.random.RandomGenerator;
  * understandable consensus algorithm", figure 8 and section 5.4.2). Chance all but never brings it about. One thread.
  *
  * <ol>
- *   <li>The leader of a group is cut off with more entries than go into one window of replication.
+ *   <li>The leader of a group is cut off with more entries than go into one append.
  *   <li>Another node is elected, and its own entries reach nobody; it is cut off.
- *   <li>The first one comes back, is elected again, and sends the old entries to the third node, whose disk is slow. As soon as one of them is
+ *   <li>The first one comes back, is elected again, and sends the old entries to the third node; those of its new term are lost. As soon as an old one is
  *       acknowledged or can be read there, or after a while, its process is killed.
  *   <li>The second one comes back. It is elected, because its last entry is newer, and writes over what the third one was sent.
  * </ol>
@@ -39,9 +39,8 @@ import java.util.random.RandomGenerator;
 final class FigureEight {
     private static final int POINTS = 250;
     private static final int SEEN = 10;
-    private static final int SLOW_FORCE_US = 300_000;
     private static final Duration ELECTED = Duration.ofSeconds(8);
-    private static final Duration SENT = Duration.ofMillis(900);
+    private static final Duration SENT = Duration.ofSeconds(2);
     private static final Duration READ = Duration.ofMillis(500);
     private static final Duration REQUEST = Duration.ofSeconds(15);
 
@@ -96,9 +95,9 @@ final class FigureEight {
             return "nobody is elected after node " + first;
         }
         cluster.cutFrom(second, true, true);
+        cluster.faults(first).noOwnEntries();
         for (int node : others) {
             if (node != second) {
-                cluster.faults(node).forceDelayUs(SLOW_FORCE_US);
                 cluster.cut(first, node, false);
                 cluster.cut(node, first, false);
             }
@@ -110,7 +109,6 @@ final class FigureEight {
         writes.forEach(write -> write.cancel(false));
         for (int node : others) {
             cluster.faults(node).noAppends(false);
-            cluster.faults(node).forceDelayUs(0);
             others.stream().filter(peer -> peer != node).forEach(peer -> cluster.cut(node, peer, false));
         }
         return "nodes " + first + ", " + second + (again < 0 ? "" : " and " + first + " again") + " lead, " + known

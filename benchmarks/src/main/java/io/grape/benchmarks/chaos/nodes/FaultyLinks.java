@@ -15,6 +15,7 @@ final class FaultyLinks implements LinkFaults {
     private final NodeFaults faults;
     private final RandomGenerator random;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final AppendEntriesDecoder append = new AppendEntriesDecoder();
 
     FaultyLinks(NodeFaults faults, long seed) {
         this.faults = faults;
@@ -35,9 +36,19 @@ final class FaultyLinks implements LinkFaults {
 
     @Override
     public int copies(int peerNodeId, DirectBuffer message, int offset, int length) {
-        boolean isLost =
-                faults.losesAppends() && header.wrap(message, offset).templateId() == AppendEntriesDecoder.TEMPLATE_ID;
+        boolean isLost = header.wrap(message, offset).templateId() == AppendEntriesDecoder.TEMPLATE_ID
+                && (faults.losesAppends() || (faults.losesOwnEntries() && holdsOwnEntry(message, offset)));
         return isLost ? 0 : copies(peerNodeId);
+    }
+
+    private boolean holdsOwnEntry(DirectBuffer message, int offset) {
+        long term = append.wrapAndApplyHeader(message, offset, header).term();
+        for (AppendEntriesDecoder.EntriesDecoder entry : append.entries()) {
+            if (entry.term() == term) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

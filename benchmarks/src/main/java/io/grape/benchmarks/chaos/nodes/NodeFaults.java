@@ -24,6 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *     24     4  the clock goes at so much of its pace, per mille; 0 is as it is
  *     28     4  the clock has jumped ahead by so much in all, milliseconds; stays when the rest is healed
  *     32     4  entries are not sent to peers: 1
+ *     36     4  entries of the sender's own term are not: 1
  *     64     4  nothing is sent to peer 0: 1; then peer 1, 2 ...
  * </pre>
  */
@@ -40,6 +41,7 @@ public final class NodeFaults implements AutoCloseable {
     private static final int CLOCK_PACE = 24;
     private static final int CLOCK_JUMPS = 28;
     private static final int NO_APPENDS = 32;
+    private static final int NO_OWN_ENTRIES = 36;
     private static final int CUTS = 64;
 
     private final MappedByteBuffer mapping;
@@ -110,6 +112,15 @@ public final class NodeFaults implements AutoCloseable {
 
     boolean losesAppends() {
         return buffer.getIntVolatile(NO_APPENDS) != 0;
+    }
+
+    /** Of a leader's appends those are lost that hold an entry of its own term, until all is healed. */
+    public void noOwnEntries() {
+        buffer.putIntVolatile(NO_OWN_ENTRIES, 1);
+    }
+
+    boolean losesOwnEntries() {
+        return buffer.getIntVolatile(NO_OWN_ENTRIES) != 0;
     }
 
     /** The disk has no room, or has again. */
