@@ -10,7 +10,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.grape.codecs.sbe"
                    id="7"
-                   version="3"
+                   version="4"
                    semanticVersion="0.1"
                    description="Grape wire protocol and journal records"
                    byteOrder="littleEndian">
@@ -594,6 +594,7 @@
         <field name="diskId" id="11" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
         <field name="lossKnown" id="12" type="int32" sinceVersion="2" description="1 if the follower knows that it may hold less than it once acknowledged: it is under repair, or its sync policy promises less"/>
         <field name="isBehind" id="13" type="int32" sinceVersion="3" description="1 if the follower does not apply in time what is committed, or has only just begun to: if it led, clients would wait for it"/>
+        <field name="promiseNs" id="14" type="int64" sinceVersion="4" description="For so long after it has heard its leader the follower helps to elect no other, even across a restart; 0 if it promises nothing. Leases rest on it"/>
     </sbe:message>
     <sbe:message name="TimeoutNow" id="64" description="The leader asks a caught-up voter to stand for election at once (leadership transfer)">
         <field name="groupId" id="1" type="int32" description="Group"/>

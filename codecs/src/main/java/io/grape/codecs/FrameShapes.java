@@ -322,7 +322,8 @@ final class FrameShapes {
                 AppendReplyDecoder.TEMPLATE_ID,
                 block(AppendReplyDecoder.diskIdEncodingOffset())
                         .since(2, AppendReplyDecoder.isBehindEncodingOffset())
-                        .since(3, AppendReplyDecoder.BLOCK_LENGTH)
+                        .since(3, AppendReplyDecoder.promiseNsEncodingOffset())
+                        .since(4, AppendReplyDecoder.BLOCK_LENGTH)
                         .enums(uint8(AppendReplyDecoder.outcomeEncodingOffset(), OUTCOME)));
         put(
                 InstallSnapshotDecoder.TEMPLATE_ID,

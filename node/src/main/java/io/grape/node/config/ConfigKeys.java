@@ -121,7 +121,7 @@ public final class ConfigKeys {
                     "lease-percent",
                     "%",
                     "0 to 90, of the election timeout: for so long a leader that a majority has answered reads without asking again;"
-                            + " 0: it asks for each read. Must be equal on all nodes, as the election timeout then must",
+                            + " 0: it asks for each read. Only voters count that have leases too, and no shorter election timeout",
                     config -> config.timing().leasePercent()),
             new ConfigKey(
                     "journal",

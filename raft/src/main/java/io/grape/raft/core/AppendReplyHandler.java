@@ -24,6 +24,9 @@ final class AppendReplyHandler {
     boolean onReply(AppendReplyDecoder reply, Progress peer, long nowNs) {
         short outcome = reply.outcomeRaw();
         peer.isBehind(reply.isBehind() == 1);
+        // Of an older version the promise is the null value, which is below zero.
+        peer.backsLease(
+                state.rules.backsLease(reply.promiseNs(), state.config.timing().electionTimeoutNs()));
         if (outcome == AppendOutcome.ACCEPTED.value()) {
             if (reply.matchIndex() > state.log.lastIndex()) {
                 state.counters.malformed++;

@@ -92,7 +92,7 @@ final class RaftAdapter {
                         && isSane(buffer, body + block, offset + length);
             }
             case AppendReplyDecoder.TEMPLATE_ID -> {
-                appendReply.wrap(buffer, body, block, readAs(version, block, AppendReplyDecoder.BLOCK_LENGTH));
+                appendReply.wrap(buffer, body, block, Math.min(version, versionOfReply(block)));
                 yield block >= AppendReplyDecoder.diskIdEncodingOffset() && isSane(appendReply);
             }
             case TimeoutNowDecoder.TEMPLATE_ID -> {
@@ -124,6 +124,18 @@ final class RaftAdapter {
     @HotPath
     private static int readAs(int version, int block, int fullBlock) {
         return block < fullBlock ? 1 : version;
+    }
+
+    /** The newest version whose fields are all in the block of an answer to an append. */
+    @HotPath
+    private static int versionOfReply(int block) {
+        if (block >= AppendReplyDecoder.BLOCK_LENGTH) {
+            return AppendReplyDecoder.SCHEMA_VERSION;
+        }
+        if (block >= AppendReplyDecoder.promiseNsEncodingOffset()) {
+            return AppendReplyDecoder.isBehindSinceVersion();
+        }
+        return readAs(AppendReplyDecoder.diskIdSinceVersion(), block, AppendReplyDecoder.isBehindEncodingOffset());
     }
 
     @HotPath

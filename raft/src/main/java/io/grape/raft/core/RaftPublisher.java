@@ -150,7 +150,8 @@ final class RaftPublisher {
                 .hintTerm(hintTerm)
                 .hintIndex(hintIndex)
                 .lossKnown(state.knowsOfLoss() ? 1 : 0)
-                .isBehind(state.pace.isBehind() ? 1 : 0);
+                .isBehind(state.pace.isBehind() ? 1 : 0)
+                .promiseNs(state.config.timing().promiseNs());
         commit(list, offset, nodeId, HEADER + AppendReplyEncoder.BLOCK_LENGTH);
     }
 

@@ -146,6 +146,11 @@ class RaftRules {
         return quorumSentNs > nowNs - leaseNs;
     }
 
+    /** A lease rests on followers that wait at least as long as the leader assumes. Thesis, section 6.4.1. */
+    boolean backsLease(long promiseNs, long electionTimeoutNs) {
+        return promiseNs >= electionTimeoutNs;
+    }
+
     /** A leader that has asked another one to take over cannot know when that one begins. */
     boolean leaseSurvivesTransfer() {
         return false;

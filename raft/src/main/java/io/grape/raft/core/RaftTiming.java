@@ -144,6 +144,14 @@ public record RaftTiming(
         return Math.ceilDiv(heartbeatIntervalNs, KNOCKS_A_HEARTBEAT);
     }
 
+    /**
+     * Returns for how long this replica helps to elect no other after it has heard a leader, come what may, nanoseconds. Without leases that is 0: a
+     * restart or a closed port ends the wait.
+     */
+    public long promiseNs() {
+        return leasePercent > 0 ? electionTimeoutNs : 0;
+    }
+
     /** Returns how long a lease holds, nanoseconds. */
     public long leaseNs() {
         return electionTimeoutNs / 100 * leasePercent;

@@ -264,6 +264,12 @@ enum InjectedBug {
             return true;
         }
     }),
+    LEASE_TAKES_OWN_TIMEOUT_FOR_THAT_OF_ALL(41, new RaftRules() {
+        @Override
+        boolean backsLease(long promiseNs, long electionTimeoutNs) {
+            return true;
+        }
+    }),
     /** The ancestor cleared its vote inside a term. */
     TWO_VOTES_IN_A_TERM(0, new RaftRules() {
         @Override

@@ -19,7 +19,8 @@ class InjectedBugsScenario {
             MembershipPitfallsTest::new,
             HibernationPitfallsTest::new,
             LivesPitfallsTest::new,
-            StoppedLeaderTest::new);
+            StoppedLeaderTest::new,
+            UnequalLeasesTest::new);
 
     private static final int SEEDS = Integer.getInteger("grape.raft.bugSeeds", 4);
 

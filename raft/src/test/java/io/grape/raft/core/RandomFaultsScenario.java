@@ -1,9 +1,12 @@
 package io.grape.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +78,26 @@ class RandomFaultsScenario {
         assertThat(totals.membershipChanges).as("changes of members began").isGreaterThan(SEEDS);
         assertThat(totals.leaseReads).as("leases answer").isGreaterThan(SEEDS * 50L);
         assertThat(totals.installedSnapshots).as("snapshots were installed").isGreaterThan(SEEDS / 10);
+    }
+
+    @Test
+    void leasesAreSafeWhileTheyAreTurnedOnNodeByNode() {
+        assertThat(withUnequalLeases(RaftRules.PAPER).leaseReads)
+                .as("leases answer")
+                .isGreaterThan(SEEDS);
+        assertThatThrownBy(() -> withUnequalLeases(InjectedBug.LEASE_TAKES_OWN_TIMEOUT_FOR_THAT_OF_ALL.rules))
+                .rootCause()
+                .hasMessageContaining("lease");
+    }
+
+    /** One node has leases, one has none, and the third has leases and a longer timeout, or none. */
+    private static Totals withUnequalLeases(RaftRules rules) {
+        RaftTiming patient = new RaftTiming(200 * SimCluster.MS, 20 * SimCluster.MS, 10 * SimCluster.MS, 4, 90);
+        return runSeeds(SEEDS, SimFaults.RUMOURS, 1_500, seed -> {
+            List<RaftTiming> timings =
+                    List.of(SimCluster.LEASES, SimCluster.TIMING, seed % 3 == 0 ? SimCluster.TIMING : patient);
+            return new SimCluster(3, 3, timings::get, seed, rules, null, false);
+        });
     }
 
     /** Runs seeds from 1 on, each with faults under load and then healed; fails with the seed and the moment of what went wrong. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -54,31 +55,32 @@ final class SimCluster {
      * specification knows it.
      */
     SimCluster(int size, int voters, RaftTiming timing, long seed, RaftRules rules) {
-        this(size, voters, timing, seed, rules, null, false);
+        this(size, voters, _ -> timing, seed, rules, null, false);
     }
 
     /** A cluster whose disks are told apart, so that it forms, binds its members, and refuses wiped ones. */
     static SimCluster ofDisks(int size, int voters, long seed, RaftRules rules) {
-        return new SimCluster(size, voters, TIMING, seed, rules, null, true);
+        return new SimCluster(size, voters, _ -> TIMING, seed, rules, null, true);
     }
 
     /** @param recorder told of all that happens, or null */
     SimCluster(int size, int voters, RaftTiming timing, long seed, RaftRules rules, TraceRecorder recorder) {
-        this(size, voters, timing, seed, rules, recorder, false);
+        this(size, voters, _ -> timing, seed, rules, recorder, false);
     }
 
-    private SimCluster(
+    SimCluster(
             int size,
             int voters,
-            RaftTiming timing,
+            IntFunction<RaftTiming> timingOfNode,
             long seed,
             RaftRules rules,
             TraceRecorder recorder,
             boolean tracked) {
         random = new Random(seed);
-        RaftTiming used = seed % 4 == 0 ? timing.withHibernationAfter(HIBERNATE_AFTER_NS) : timing;
         List<Integer> members = IntStream.range(0, voters).boxed().toList();
         for (int id = 0; id < size; id++) {
+            RaftTiming timing = timingOfNode.apply(id);
+            RaftTiming used = seed % 4 == 0 ? timing.withHibernationAfter(HIBERNATE_AFTER_NS) : timing;
             List<Integer> known = id < voters ? members : List.of();
             NodeLife life = tracked
                     ? new NodeLife(id + 1, Incarnation.of(1, id + 1), Formation.ALL_MEMBERS, false)

@@ -382,7 +382,8 @@ final class TestReplica {
                 .readId(readId)
                 .hintTerm(hintTerm)
                 .hintIndex(hintIndex)
-                .lossKnown(lossKnown);
+                .lossKnown(lossKnown)
+                .promiseNs(config.timing().promiseNs());
         return step(MessageHeaderEncoder.ENCODED_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     }
 

@@ -6,7 +6,7 @@ public enum Measure {
     MATCH,
     /** Time of the last answer. */
     CONTACT,
-    /** Time at which the latest answered request was sent. */
+    /** Time at which the latest answered request was sent, of a peer that backs leases. */
     LEASE,
     /** Confirmed round of reads. */
     READ

@@ -118,6 +118,6 @@ public final class PeerTable {
         if (measure == Measure.CONTACT) {
             return peer.lastContactNs();
         }
-        return measure == Measure.LEASE ? peer.answeredSentNs() : peer.readIdAcked();
+        return measure == Measure.LEASE ? peer.leaseBeginNs() : peer.readIdAcked();
     }
 }

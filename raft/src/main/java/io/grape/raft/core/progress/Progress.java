@@ -30,6 +30,7 @@ public final class Progress {
     private long incarnation = RoundTrip.UNKNOWN;
     private long ackedBefore;
     private boolean takesFrames;
+    private boolean backsLease;
     private boolean resting;
     private boolean behind;
     private long restRequestId = Long.MAX_VALUE;
@@ -140,6 +141,7 @@ public final class Progress {
             match = 0;
             answeredSentNs = RoundTrip.UNKNOWN;
             takesFrames = false;
+            backsLease = false;
             forgetRest();
             probe(from);
         }
@@ -240,6 +242,12 @@ public final class Progress {
     /** Returns whether heartbeats to the peer may go in frames. */
     public boolean takesFrames() {
         return takesFrames;
+    }
+
+    /** Notes whether this life of the peer promises to wait as long as the leader's lease assumes. */
+    @HotPath
+    public void backsLease(boolean promisesEnough) {
+        backsLease = promisesEnough;
     }
 
     /** Notes that a request asks the peer to rest; it stands until {@link #forgetRest}. */
@@ -363,9 +371,9 @@ public final class Progress {
         return readIdAcked;
     }
 
-    /** Returns when the latest request that the peer answered was sent; {@link RoundTrip#UNKNOWN} before the first. */
-    public long answeredSentNs() {
-        return answeredSentNs;
+    /** Returns when the latest request that the peer answered was sent; {@link RoundTrip#UNKNOWN} before the first, or if it backs no lease. */
+    public long leaseBeginNs() {
+        return backsLease ? answeredSentNs : RoundTrip.UNKNOWN;
     }
 
     /** Returns the last index of the snapshot being streamed; meaningful in {@link ProgressState#SNAPSHOT}. */
