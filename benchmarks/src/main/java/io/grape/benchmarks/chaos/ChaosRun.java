@@ -318,7 +318,9 @@ public final class ChaosRun {
                 watch.awaitSameState(ATTEMPT);
                 return true;
             } catch (GrapeException notYet) {
-                if (notYet.code() != ErrorCode.TIMED_OUT || System.nanoTime() - deadlineNs > 0) {
+                if (notYet.code() != ErrorCode.TIMED_OUT
+                        || System.nanoTime() - deadlineNs > 0
+                        || !readLogs().violations().isEmpty()) {
                     violations.add("the nodes do not come to one state; the last attempt: " + notYet.getMessage());
                     return false;
                 }

@@ -15,6 +15,7 @@ final class NodeLogs {
             "node ends",
             "Exception in thread",
             "A fatal error has been detected",
+            "contradicts what is committed",
             "repairs damage",
             "checkpoint damaged",
             "checkpoint given up",

@@ -5,6 +5,8 @@ import io.grape.codecs.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import io.grape.raft.journal.GroupLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One group in its place in a pipeline: the core, its part of the journal, and what other threads may know of it.
@@ -12,6 +14,8 @@ import io.grape.raft.journal.GroupLog;
  * <p>The public methods are for any thread; the rest is the pipeline's.
  */
 public final class GroupSlot implements ReadGate {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSlot.class);
+
     final RaftGroup group;
     final GroupLog log;
 
@@ -84,13 +88,28 @@ public final class GroupSlot implements ReadGate {
             publishLeadership();
         }
         status.progress(log.lastIndex(), group.durableIndex(), group.commitIndex());
-        status.conflicts(group.counters().commitConflicts());
+        if (status.commitConflicts() != group.counters().commitConflicts()) {
+            publishConflicts();
+        }
         long appliable = Math.min(group.commitIndex(), log.writtenIndex());
         if (appliable <= published.get()) {
             return false;
         }
         published.set(appliable);
         return true;
+    }
+
+    /** The leader tries again and again, so only the first one is logged. */
+    private void publishConflicts() {
+        if (status.commitConflicts() == 0) {
+            LOG.error(
+                    "node={} group={} leader={} contradicts what is committed here, so this replica takes nothing from it;"
+                            + " see grape_raft_commit_conflicts in docs/operations.md",
+                    group.config().nodeId(),
+                    groupId(),
+                    group.leaderNodeId());
+        }
+        status.conflicts(group.counters().commitConflicts());
     }
 
     private void publishLeadership() {

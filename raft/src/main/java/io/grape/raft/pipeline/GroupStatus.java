@@ -68,11 +68,8 @@ public final class GroupStatus {
         leaderNodeId = newLeaderNodeId;
     }
 
-    @HotPath
     void conflicts(long newCommitConflicts) {
-        if (newCommitConflicts != commitConflicts) {
-            commitConflicts = newCommitConflicts;
-        }
+        commitConflicts = newCommitConflicts;
     }
 
     @HotPath
