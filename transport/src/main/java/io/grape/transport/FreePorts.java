@@ -3,13 +3,13 @@ package io.grape.transport;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,33 +26,26 @@ public final class FreePorts {
     private FreePorts() {}
 
     /**
-     * Returns different ports that were free a moment ago. All are held while the last is sought, so that none comes
-     * twice; another program may still take one before it is used, and then the node says PORT_IN_USE.
+     * Returns different ports that were free a moment ago. For a minute no other call finds them, in whatever process; another
+     * program may still take one before it is used, and then the node says PORT_IN_USE.
      *
      * @param count how many
      * @throws IOException if too few are free
      */
     public static List<Integer> find(int count) throws IOException {
-        List<Closeable> held = new ArrayList<>();
-        try {
-            List<Integer> ports = new ArrayList<>();
-            int start = ThreadLocalRandom.current().nextInt(END - FIRST);
-            for (int i = 0; i < END - FIRST && ports.size() < count; i++) {
-                int port = FIRST + (start + i) % (END - FIRST);
-                if (hold(port, held)) {
-                    ports.add(port);
-                }
-            }
-            if (ports.size() < count) {
-                throw new IOException("of the ports from " + FIRST + " to " + (END - 1) + " only " + ports.size()
-                        + " are free for UDP and TCP, and " + count + " are needed");
-            }
-            return ports;
-        } finally {
-            for (Closeable port : held) {
-                port.close();
+        List<Integer> ports = new ArrayList<>();
+        int start = ThreadLocalRandom.current().nextInt(END - FIRST);
+        for (int i = 0; i < END - FIRST && ports.size() < count; i++) {
+            int port = FIRST + (start + i) % (END - FIRST);
+            if (reserve(port)) {
+                ports.add(port);
             }
         }
+        if (ports.size() < count) {
+            throw new IOException("of the ports from " + FIRST + " to " + (END - 1) + " only " + ports.size()
+                    + " are free for UDP and TCP, and " + count + " are needed");
+        }
+        return ports;
     }
 
     /** Says who is in the way before a driver is started, rather than by a driver's stack trace. */
@@ -81,12 +74,24 @@ public final class FreePorts {
                 cause);
     }
 
-    private static boolean hold(int port, List<Closeable> held) {
-        try {
-            held.add(new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
-            held.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+    /**
+     * Leaves a free port in TCP's state TIME-WAIT (RFC 9293, section 3.6.1). Servers, which set {@code SO_REUSEADDR}, can listen on it; this method, which does
+     * not, finds it taken.
+     */
+    private static boolean reserve(int port) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        try (DatagramSocket _ = new DatagramSocket(address);
+                ServerSocket server = new ServerSocket();
+                Socket client = new Socket()) {
+            server.setReuseAddress(false);
+            server.bind(address);
+            // Linux wants the option of what waits, too.
+            server.setReuseAddress(true);
+            client.connect(address);
+            // The side that closes first is the one that waits.
+            server.accept().close();
             return true;
-        } catch (IOException taken) {
+        } catch (BindException taken) {
             return false;
         }
     }

@@ -6,8 +6,11 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class FreePortsTest {
     @Test
@@ -20,6 +23,17 @@ class FreePortsTest {
                 assertThat(datagrams.getLocalPort()).isEqualTo(streams.getLocalPort());
             }
         }
+    }
+
+    /** By chance alone some twenty of these would come twice. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPortIsNotFoundAgainWhileItsNodeMayBeStarting() throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        for (int call = 0; call < 1_000; call++) {
+            ports.addAll(FreePorts.find(1));
+        }
+        assertThat(ports).doesNotHaveDuplicates();
     }
 
     @Test

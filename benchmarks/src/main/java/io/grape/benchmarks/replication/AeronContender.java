@@ -1,23 +1,21 @@
 package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.process.ChildJvm;
+import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 
 /** Three member processes of Aeron Cluster. */
 final class AeronContender implements Contender {
     static final String NAME = "aeron-cluster";
-    private static final int LOWEST_PORT = 20_000;
-    private static final int HIGHEST_PORT = 32_000;
-
-    private final int basePort;
+    private final List<Integer> ports;
     private final List<ChildJvm> members = new ArrayList<>();
 
-    private AeronContender(int basePort) {
-        this.basePort = basePort;
+    private AeronContender(List<Integer> ports) {
+        this.ports = ports;
     }
 
     /** Aeron Cluster at a file sync level: 0 leaves it to the page cache, 1 and 2 force. */
@@ -34,9 +32,8 @@ final class AeronContender implements Contender {
 
         @Override
         public Contender start(Path directory) throws IOException {
-            // Below the range that the system hands out, so that only another benchmark could meet it.
             AeronContender contender =
-                    new AeronContender(ThreadLocalRandom.current().nextInt(LOWEST_PORT, HIGHEST_PORT));
+                    new AeronContender(FreePorts.find(ReplicationBenchmark.MEMBERS * AeronMember.PORTS));
             for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
                 Path home = directory.resolve("member-" + member);
                 contender.members.add(ChildJvm.start(
@@ -45,7 +42,7 @@ final class AeronContender implements Contender {
                         home.resolve("member.log"),
                         List.of(
                                 Integer.toString(member),
-                                Integer.toString(contender.basePort),
+                                contender.ports.stream().map(String::valueOf).collect(Collectors.joining(",")),
                                 home.toString(),
                                 Integer.toString(syncLevel),
                                 idle)));
@@ -56,7 +53,7 @@ final class AeronContender implements Contender {
 
     @Override
     public String address() {
-        return AeronMember.ingress(basePort);
+        return AeronMember.ingress(ports);
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.grape.transport.driver.IdleMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ShutdownSignalBarrier;
@@ -26,7 +27,7 @@ import org.agrona.concurrent.ShutdownSignalBarrier;
  * One member process of Aeron Cluster with a service that answers each committed message with its number: shared driver, shared archive,
  * consensus module and service have a thread each, as in its samples for few cores.
  *
- * <p>Arguments: member, base port, directory, file sync level, idle strategy.
+ * <p>Arguments: member, the ports of all members with commas between them, directory, file sync level, idle strategy.
  */
 final class AeronMember {
     static final int PORTS = 5;
@@ -40,11 +41,12 @@ final class AeronMember {
     public static void main(String[] arguments) {
         MemberPriority.raise();
         int member = Integer.parseInt(arguments[0]);
-        int basePort = Integer.parseInt(arguments[1]);
+        List<Integer> ports =
+                Stream.of(arguments[1].split(",")).map(Integer::valueOf).toList();
         Path directory = Path.of(arguments[2]);
         int syncLevel = Integer.parseInt(arguments[3]);
         IdleMode idle = IdleMode.of(arguments[4]);
-        String driverDirectory = CommonContext.getAeronDirectoryName() + "-bench-" + basePort + "-" + member;
+        String driverDirectory = CommonContext.getAeronDirectoryName() + "-bench-" + ports.getFirst() + "-" + member;
         AeronArchive.Context archive = new AeronArchive.Context()
                 .aeronDirectoryName(driverDirectory)
                 .controlMtuLength(CONTROL_MTU_LENGTH)
@@ -53,10 +55,10 @@ final class AeronMember {
         try (ShutdownSignalBarrier barrier = new ShutdownSignalBarrier();
                 ClusteredMediaDriver driver = ClusteredMediaDriver.launch(
                         AeronTuning.driver(driverDirectory, idle),
-                        archive(driverDirectory, directory, port(basePort, member, 4), syncLevel, idle),
+                        archive(driverDirectory, directory, port(ports, member, 4), syncLevel, idle),
                         module(driverDirectory, directory, archive, syncLevel, idle)
                                 .clusterMemberId(member)
-                                .clusterMembers(members(basePort)));
+                                .clusterMembers(members(ports)));
                 ClusteredServiceContainer service =
                         ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                                 .aeronDirectoryName(driverDirectory)
@@ -101,16 +103,16 @@ final class AeronMember {
                 .fileSyncLevel(syncLevel);
     }
 
-    static int port(int basePort, int member, int which) {
-        return basePort + member * PORTS + which;
+    static int port(List<Integer> ports, int member, int which) {
+        return ports.get(member * PORTS + which);
     }
 
-    private static String members(int basePort) {
+    private static String members(List<Integer> ports) {
         List<String> members = new ArrayList<>();
         for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
             StringBuilder text = new StringBuilder().append(member);
             for (int which = 0; which < PORTS; which++) {
-                text.append(',').append(HOST).append(':').append(port(basePort, member, which));
+                text.append(',').append(HOST).append(':').append(port(ports, member, which));
             }
             members.add(text.toString());
         }
@@ -118,10 +120,10 @@ final class AeronMember {
     }
 
     /** Returns where clients reach the members. */
-    static String ingress(int basePort) {
+    static String ingress(List<Integer> ports) {
         List<String> endpoints = new ArrayList<>();
         for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
-            endpoints.add(member + "=" + HOST + ":" + port(basePort, member, 0));
+            endpoints.add(member + "=" + HOST + ":" + port(ports, member, 0));
         }
         return String.join(",", endpoints);
     }

@@ -2,6 +2,7 @@ package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.vectors.data.Processes;
+import io.grape.transport.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -19,8 +19,6 @@ import javax.tools.ToolProvider;
  * only its own processes have on their class path.
  */
 final class LibraryContender implements Contender {
-    private static final int LOWEST_PORT = 20_000;
-    private static final int HIGHEST_PORT = 32_000;
 
     private final List<ChildJvm> members = new ArrayList<>();
     private final String endpoints;
@@ -69,10 +67,10 @@ final class LibraryContender implements Contender {
         @Override
         public Contender start(Path directory) throws IOException {
             prepare();
-            int basePort = ThreadLocalRandom.current().nextInt(LOWEST_PORT, HIGHEST_PORT);
+            List<Integer> ports = FreePorts.find(ReplicationBenchmark.MEMBERS);
             List<String> endpoints = new ArrayList<>();
             for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
-                endpoints.add("127.0.0.1:" + (basePort + member));
+                endpoints.add("127.0.0.1:" + ports.get(member));
             }
             LibraryContender contender = new LibraryContender(String.join(",", endpoints));
             List<String> options = new ArrayList<>(ReplicationBenchmark.HEAP);
