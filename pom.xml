@@ -214,7 +214,7 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
-                        <argLine>@{jacoco.agent} -Xmx1g -XX:MaxDirectMemorySize=4g ${grape.jvm.flags} -Dagrona.disable.bounds.checks=false</argLine>
+                        <argLine>@{jacoco.agent} -Xmx1g -XX:+UseSerialGC -XX:MaxDirectMemorySize=4g ${grape.jvm.flags} -Dagrona.disable.bounds.checks=false</argLine>
                         <includes>
                             <include>**/*Test.java</include>
                             <include>**/*Property.java</include>

@@ -11,8 +11,6 @@
     <artifactId>grape-benchmarks</artifactId>
     <name>Grape benchmarks</name>
     <properties>
-        <!-- Far below the bar of the other modules: most of this one runs only in the tests of the profile `slow`. -->
-        <jacoco.line.minimum>0.37</jacoco.line.minimum>
         <excludedGroups>slow</excludedGroups>
     </properties>
     <dependencies>
@@ -77,7 +75,6 @@
             <!-- Every benchmark in its short form besides, which more than doubles the time of the build. -->
             <id>slow</id>
             <properties>
-                <jacoco.line.minimum>0.85</jacoco.line.minimum>
                 <excludedGroups/>
             </properties>
         </profile>

@@ -10,6 +10,10 @@
     </parent>
     <artifactId>grape-node</artifactId>
     <name>Grape node</name>
+    <properties>
+        <!-- No other module can be built meanwhile, and tests of clusters mostly wait. -->
+        <forkCount>2</forkCount>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId></dependency>

@@ -27,6 +27,12 @@ final class GroupsCommand implements Callable<Integer> {
             description = "That hold points (default: ${DEFAULT-VALUE}).")
     private List<Integer> groups;
 
+    @Option(
+            names = "--points",
+            defaultValue = "20000",
+            description = "That are written in turn (default: ${DEFAULT-VALUE}).")
+    private int points;
+
     @Option(names = "--seconds", defaultValue = "20", description = "Of each load (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
@@ -40,6 +46,12 @@ final class GroupsCommand implements Callable<Integer> {
     private double idleSeconds;
 
     @Option(
+            names = "--rest-seconds",
+            defaultValue = "20",
+            description = "For which they are left alone before that (default: ${DEFAULT-VALUE}).")
+    private double restSeconds;
+
+    @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/groups",
@@ -49,8 +61,8 @@ final class GroupsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         GroupsBenchmark.Settings settings = bench.isQuick()
-                ? new GroupsBenchmark.Settings(List.of(1, 64), 3, 300, 5, 8)
-                : new GroupsBenchmark.Settings(groups, seconds, rate, idleSeconds, 20);
+                ? new GroupsBenchmark.Settings(List.of(1, 64), points, 3, 300, 5, 8)
+                : new GroupsBenchmark.Settings(groups, points, seconds, rate, idleSeconds, restSeconds);
         bench.finish(GroupsBenchmark.run(directory, settings), "groups");
         return 0;
     }

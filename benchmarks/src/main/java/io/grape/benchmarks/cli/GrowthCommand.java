@@ -37,6 +37,9 @@ final class GrowthCommand implements Callable<Integer> {
             description = "Of each phase in which nothing changes (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
+    @Option(names = "--shards", defaultValue = "1024", description = "Of the cluster (default: ${DEFAULT-VALUE}).")
+    private int shards;
+
     @Option(
             names = "--dir",
             paramLabel = "DIR",
@@ -48,7 +51,7 @@ final class GrowthCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         GrowthBenchmark.Settings settings = bench.isQuick()
                 ? new GrowthBenchmark.Settings(2_000, 64, 50, 50, 4)
-                : new GrowthBenchmark.Settings(points, 1024, searches, writes, seconds);
+                : new GrowthBenchmark.Settings(points, shards, searches, writes, seconds);
         List<Report> reports = GrowthBenchmark.run(directory, settings, bench.writer());
         bench.finish(reports.get(0), "growth");
         bench.finish(reports.get(1), "growth-moved");

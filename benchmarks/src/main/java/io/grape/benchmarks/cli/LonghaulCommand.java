@@ -43,6 +43,12 @@ final class LonghaulCommand implements Callable<Integer> {
     private boolean profile;
 
     @Option(
+            names = "--idle-seconds",
+            defaultValue = "30",
+            description = "Over which idle nodes are watched (default: ${DEFAULT-VALUE}).")
+    private double idleSeconds;
+
+    @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/longhaul",
@@ -53,7 +59,8 @@ final class LonghaulCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         LonghaulBenchmark.Settings settings = bench.isQuick()
                 ? new LonghaulBenchmark.Settings(0.3, 0.1, 50, 10, 500, 5, profile)
-                : new LonghaulBenchmark.Settings(minutes, warmUpMinutes, writes, searches, points, 30, profile);
+                : new LonghaulBenchmark.Settings(
+                        minutes, warmUpMinutes, writes, searches, points, idleSeconds, profile);
         bench.finish(LonghaulBenchmark.run(directory, settings, bench.writer()), "longhaul");
         return 0;
     }

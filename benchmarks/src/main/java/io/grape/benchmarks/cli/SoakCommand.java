@@ -21,6 +21,7 @@ import picocli.CommandLine.ParentCommand;
 final class SoakCommand implements Callable<Integer> {
     private static final int QUICK_SAMPLES = 8;
     private static final int SAMPLES = 40;
+    private static final int SAMPLES_A_MINUTE = 8;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
@@ -52,7 +53,11 @@ final class SoakCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Soak.Settings settings = bench.isQuick()
                 ? new Soak.Settings(0.5, QUICK_SAMPLES, 2_000, perSecond)
-                : new Soak.Settings(minutes, minutes < 5 ? 16 : SAMPLES, points, perSecond);
+                : new Soak.Settings(
+                        minutes,
+                        Math.clamp(Math.round(minutes * SAMPLES_A_MINUTE), QUICK_SAMPLES, SAMPLES),
+                        points,
+                        perSecond);
         Soak.Result result = Soak.run(directory, settings, bench.writer());
         bench.finish(result.report(), "soak");
         bench.writer().println(result.isFlat() ? "flat" : "NOT FLAT: see the rows with a 0");

@@ -103,7 +103,7 @@ public final class CatchUpBenchmark {
                         "seconds",
                         "from the start of the process, or the end of the cut, until it has applied what the"
                                 + " leaders had committed then");
-        fill(Math.max(2_000, settings.entries() / 10));
+        fill(Math.max(1, settings.entries() / 10));
         watch.awaitSameState(BenchCluster.PATIENCE);
         report.row("missed " + settings.entries() + " entries while it was down", afterDown(settings.entries()));
         progress.println("catch-up after " + settings.entries() + " entries is done");

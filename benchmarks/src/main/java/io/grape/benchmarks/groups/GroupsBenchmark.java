@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Three processes whose points are divided among so many groups: left alone, written to at once and at a rate; one is stopped and started. */
 public final class GroupsBenchmark {
     private static final int DIMENSION = 16;
-    private static final int IDS = 20_000;
+
     private static final int WINDOW = 256;
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final String JOURNALED = "grape_journal_sync_seconds_count";
@@ -51,12 +51,14 @@ public final class GroupsBenchmark {
      * How much of it.
      *
      * @param groups      numbers of groups, a row each
+     * @param ids         of the points, which are written in turn
      * @param seconds     of each load
      * @param rate        writes a second, open loop
      * @param idleSeconds over which idle nodes are watched
      * @param restSeconds before that, after the graphs are complete, in which the groups come to rest
      */
-    public record Settings(List<Integer> groups, double seconds, int rate, double idleSeconds, double restSeconds) {
+    public record Settings(
+            List<Integer> groups, int ids, double seconds, int rate, double idleSeconds, double restSeconds) {
         /** Copies the list. */
         public Settings {
             groups = List.copyOf(groups);
@@ -84,7 +86,10 @@ public final class GroupsBenchmark {
         Report report = new Report("Groups on three nodes", COLUMNS)
                 .facts(Machine.describe(directory))
                 .fact("nodes", "3 processes on this machine, policy force, default idle strategy")
-                .fact("writes", "one point of " + DIMENSION + " components, " + IDS + " ids in turn, over all groups")
+                .fact(
+                        "writes",
+                        "one point of " + DIMENSION + " components, " + settings.ids()
+                                + " ids in turn, over all groups")
                 .fact("rate", settings.rate() + "/s, open loop, latency from the intended time")
                 .fact("each load", settings.seconds() + " s")
                 .fact(
@@ -127,7 +132,7 @@ public final class GroupsBenchmark {
             try (GrapeClient client = cluster.connectBusy(REQUEST_TIMEOUT)) {
                 points = cluster.collection(client, "points", DIMENSION, Metric.EUCLIDEAN);
                 // Every group must have a leader and its store before anything is timed.
-                cluster.awaitWritable(client, points, IDS);
+                cluster.awaitWritable(client, points, settings.ids());
             }
             double formed = (System.nanoTime() - beginNs) / 1e9;
             double idle = idle(cluster, settings);
@@ -137,14 +142,14 @@ public final class GroupsBenchmark {
             try (GrapeClient client = cluster.connectBusy(REQUEST_TIMEOUT)) {
                 PointBatch batch = new PointBatch(DIMENSION);
                 float[] vector = new float[DIMENSION];
-                ClosedLoop loop = new ClosedLoop(WINDOW, n -> write(client, points, batch, vector, n));
+                ClosedLoop loop = new ClosedLoop(WINDOW, n -> write(client, points, batch, vector, n % settings.ids()));
                 loop.run(settings.seconds());
                 List<Scrape> before = cluster.scrape();
                 most = loop.run(settings.seconds());
                 forces = (BenchCluster.sum(cluster.scrape(), JOURNALED) - BenchCluster.sum(before, JOURNALED))
                         / most.seconds()
                         / cluster.size();
-                steady = new OpenLoop(settings.rate(), n -> write(client, points, batch, vector, n))
+                steady = new OpenLoop(settings.rate(), n -> write(client, points, batch, vector, n % settings.ids()))
                         .run(settings.seconds());
             }
             double residentMib = cluster.usage().residentBytes() / (double) (1 << 20) / cluster.size();
@@ -203,9 +208,9 @@ public final class GroupsBenchmark {
     }
 
     private static CompletableFuture<?> write(
-            GrapeClient client, CollectionInfo points, PointBatch batch, float[] vector, long number) {
-        vector[0] = number;
+            GrapeClient client, CollectionInfo points, PointBatch batch, float[] vector, long id) {
+        vector[0]++;
         batch.clear();
-        return client.upsertAsync(points, batch.add(number % IDS, vector));
+        return client.upsertAsync(points, batch.add(id, vector));
     }
 }

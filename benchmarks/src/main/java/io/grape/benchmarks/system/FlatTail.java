@@ -47,7 +47,7 @@ final class FlatTail {
     private static final int VICTIM = 3;
     private static final int MOST_ATTEMPTS = 500;
     private static final int AGAIN_MS = 2;
-    private static final int MISSED = 10_000;
+    private static final int MOST_MISSED = 10_000;
     private static final Duration LINKING = BenchCluster.PATIENCE.multipliedBy(6);
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 99.9};
     private static final List<Column> COLUMNS = List.of(
@@ -115,7 +115,7 @@ final class FlatTail {
                         "as fast as the cluster takes it; the paced one " + PACED_POINTS_PER_SECOND + " points/s")
                 .fact(
                         "phases",
-                        "each begins with every point in a graph; but for the recovery, before which " + MISSED
+                        "each begins with every point in a graph; but for the recovery, before which " + toMiss()
                                 + " points are written that the node missed");
         ClientPriority.ofPollers(report, Wanted.THREE.nodes());
         search(2_000_000_000L, settings.seconds() / 4); // warms up
@@ -261,13 +261,17 @@ final class FlatTail {
         progress.flush();
         cluster.processes().kill(VICTIM);
         row(report, "a node is killed", search(0, settings.seconds() / 2));
-        long missed = Nodes.ingest(client, collection, corpus, nextNumber, counted(MISSED));
-        nextNumber += MISSED;
+        long missed = Nodes.ingest(client, collection, corpus, nextNumber, counted(toMiss()));
+        nextNumber += toMiss();
         cluster.processes().start(VICTIM);
         Outcome back = search(0, settings.seconds());
         written.set(missed);
         row(report, "node recovery", back);
         cluster.awaitSameState(client);
+    }
+
+    private int toMiss() {
+        return Math.min(MOST_MISSED, corpus.count());
     }
 
     private static BooleanSupplier counted(int points) {

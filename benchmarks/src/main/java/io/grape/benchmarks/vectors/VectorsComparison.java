@@ -26,6 +26,8 @@ public final class VectorsComparison {
     private static final int ROUNDS = 5;
     /** Of each contender, native ones too, so that all are treated alike. */
     private static final long WARM_UP_NS = 5_000_000_000L;
+
+    private static final long QUICK_WARM_UP_NS = 500_000_000L;
     /** A beam that finds this much is the last one. */
     private static final double ENOUGH = 0.995;
 
@@ -116,6 +118,7 @@ public final class VectorsComparison {
      * returns the place of that beam.
      */
     private int[] warmUp(List<DriverProcess> drivers, int[] beams, int[] truth) throws IOException {
+        long warmUpNs = quick ? QUICK_WARM_UP_NS : WARM_UP_NS;
         int[] last = new int[drivers.size()];
         for (int i = 0; i < last.length; i++) {
             long start = System.nanoTime();
@@ -126,7 +129,7 @@ public final class VectorsComparison {
                     last[i] = place;
                 }
             }
-            for (int place = 0; System.nanoTime() - start < WARM_UP_NS; place = place == last[i] ? 0 : place + 1) {
+            for (int place = 0; System.nanoTime() - start < warmUpNs; place = place == last[i] ? 0 : place + 1) {
                 drivers.get(i).search(beams[place]);
             }
         }

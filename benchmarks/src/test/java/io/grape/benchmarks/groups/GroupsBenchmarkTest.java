@@ -12,7 +12,7 @@ class GroupsBenchmarkTest {
     @Test
     void whatFailsLeavesNothingBehind(@TempDir Path parent) {
         Path directory = parent.resolve("groups");
-        GroupsBenchmark.Settings none = new GroupsBenchmark.Settings(List.of(0), 1, 1, 1, 1);
+        GroupsBenchmark.Settings none = new GroupsBenchmark.Settings(List.of(0), 1, 1, 1, 1, 1);
 
         assertThatThrownBy(() -> GroupsBenchmark.run(directory, none)).isInstanceOf(ArithmeticException.class);
 

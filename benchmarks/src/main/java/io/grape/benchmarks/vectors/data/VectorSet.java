@@ -1,5 +1,7 @@
 package io.grape.benchmarks.vectors.data;
 
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
 
@@ -20,11 +22,11 @@ public record VectorSet(String name, int dimension, Metric metric, int rows, int
     /**
      * Whether vectors have length 1 and inner products count; else Euclidean distances do.
      *
-     * @throws IllegalArgumentException for a set of inner products, which is neither
+     * @throws GrapeException INVALID_CONFIGURATION for a set of inner products, which is neither
      */
     public boolean angular() {
         if (metric == Metric.DOT) {
-            throw new IllegalArgumentException(name + " is a set for bench vectors alone");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, name + " is a set for bench vectors alone");
         }
         return metric == Metric.COSINE;
     }

@@ -1,5 +1,7 @@
 package io.grape.benchmarks.vectors.data;
 
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.demo.data.VectorFile;
 import io.grape.vectors.model.Metric;
 import java.io.BufferedOutputStream;
@@ -24,6 +26,7 @@ public final class VectorSets {
     private static final String RANDOM = "random-";
     private static final int RANDOM_CENTRES = 1_000;
     private static final int QUERIES = 1_000;
+    private static final int LEAST_ROWS = 100;
     private static final int GLOVE_HELD_OUT = 10_000;
     private static final int GLOVE_DIMENSION = 100;
     private static final int GLOSS_DIMENSION = 384;
@@ -42,6 +45,7 @@ public final class VectorSets {
      * @param data    where {@code bin/fetch-data} leaves its files
      * @param work    where prepared sets and indexes are kept
      * @param maximum most rows; the first of a fixed random order
+     * @throws GrapeException      INVALID_CONFIGURATION for an unknown name, or too few rows
      * @throws NoSuchFileException naming what has to be fetched first
      * @throws IOException         if files cannot be read or written
      */
@@ -58,8 +62,10 @@ public final class VectorSets {
                         work,
                         maximum);
             default -> {
-                if (!name.startsWith(RANDOM)) {
-                    throw new IllegalArgumentException(name + " is none of " + NAMES + ", nor " + RANDOM + "DIMENSION");
+                if (!name.matches(RANDOM + "[1-9][0-9]{0,3}")) {
+                    throw new GrapeException(
+                            ErrorCode.INVALID_CONFIGURATION,
+                            name + " is none of " + NAMES + ", nor " + RANDOM + "DIMENSION");
                 }
                 yield random(name, Integer.parseInt(name.substring(RANDOM.length())), work, maximum);
             }
@@ -127,10 +133,12 @@ public final class VectorSets {
     }
 
     private static VectorSet set(String name, int dimension, Metric metric, int rows, Path work) {
-        if (rows < QUERIES) {
-            throw new IllegalArgumentException(name + " has " + rows + " rows; at least " + QUERIES + " are needed");
+        if (rows < LEAST_ROWS) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    name + " has " + rows + " rows; at least " + LEAST_ROWS + " are needed");
         }
-        return new VectorSet(name, dimension, metric, rows, QUERIES, work.resolve(name + "-" + rows));
+        return new VectorSet(name, dimension, metric, rows, Math.min(rows, QUERIES), work.resolve(name + "-" + rows));
     }
 
     private static VectorSet write(VectorSet set, Source base, Source queries) throws IOException {

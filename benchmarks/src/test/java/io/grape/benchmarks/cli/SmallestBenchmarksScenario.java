@@ -1,0 +1,220 @@
+package io.grape.benchmarks.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Each benchmark, from the command line and with its processes, as small as it still does what it says that it measures. That is what is judged, and
+ * no time: two run at once, mostly without the second compiler.
+ */
+class SmallestBenchmarksScenario {
+    private static final List<String> WITH_BOTH_COMPILERS = List.of("-Xmx512m", "-XX:+UseSerialGC");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path out;
+
+    /** On each method: said of the class, it would let other classes run beside this one. */
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface SideBySide {}
+
+    @SideBySide
+    void aClusterThatGrowsAndShrinksMovesShardsAndLosesNothing() throws Exception {
+        CommandRun run = bench("growth --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
+
+        assertThat(run.figure("shards are spread", "shards sealed")).isPositive();
+        assertThat(run.printed()).containsPattern("absent in the end\\W+0 of [1-9]");
+    }
+
+    @SideBySide
+    void aLeaderIsLostInEachWayAndANodeMissesWhatItShould() throws Exception {
+        CommandRun run = bench("failover --times 1 --entries 500 --partitions 1 --dir DIR");
+
+        assertThat(run.printed()).contains("| leader killed", "| leader cut off", "| leader paused");
+        assertThat(run.figure("missed 500 entries", "entries missed")).isPositive();
+        assertThat(run.figure("a new node", "entries missed")).isGreaterThan(500);
+    }
+
+    @SideBySide
+    void everyLevelOfConsistencyAndLuceneFindTheNeighbours() throws Exception {
+        CommandRun run = bench("system --set random-8 --rows 100 --seconds 0.05 --rate 100 --dir DIR --work WORK");
+
+        for (String row : List.of("Grape, linearizable", "Grape, at least", "Grape, local", "Lucene, one process")) {
+            assertThat(run.figure(row, "recall@10")).as(row).isGreaterThan(0.8);
+        }
+        assertThat(run.figure("idle", "points written")).isZero();
+        assertThat(run.figure("node recovery", "points written")).isPositive();
+    }
+
+    @SideBySide
+    void oursAndThePeersCommitEntriesInEveryKindOfCell() throws Exception {
+        CommandRun run = bench("replication --peers aeron-cluster,bare-log --policies force --sizes 512 --rates 100"
+                + " --windows 4 --shares 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
+
+        assertThat(run.figure("512 B, window 4", "entries/s, of the peer's")).isNotNegative();
+        for (String row : List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster")) {
+            assertThat(run.figure(row, "p50 us")).as(row).isPositive();
+        }
+    }
+
+    @SideBySide
+    void aFollowerThatStoodStillTakesASnapshot() throws Exception {
+        CommandRun run = bench("install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
+
+        assertThat(run.printed()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
+    }
+
+    @SideBySide
+    void groupsForceTheirWrites() throws Exception {
+        CommandRun run = bench(
+                "groups --groups 2 --points 100 --seconds 0.3 --rate 50 --rest-seconds 0 --idle-seconds 0.1 --dir DIR");
+
+        assertThat(run.figure("2 groups", "forces/s of a node")).isPositive();
+    }
+
+    @SideBySide
+    void theLoadOfEachReplicaIsCounted() throws Exception {
+        CommandRun run = bench("balance --nodes 3 --seconds 0.2 --dir DIR");
+
+        assertThat(run.figure("500 writes/s: journal", "node 3")).isPositive();
+    }
+
+    @SideBySide
+    void ingestionStandsBesideTheJournal() throws Exception {
+        CommandRun run = bench("ingest --points 1000 --dimension 8 --rounds 1 --dir DIR");
+
+        for (String row : List.of("journal", "one node", "3 journals", "3 nodes")) {
+            assertThat(run.figure(row, "points/s")).as(row).isPositive();
+        }
+    }
+
+    @SideBySide
+    void storesOfOneNodeAndOfThreeFindTheNeighbours() throws Exception {
+        CommandRun run = bench("stores --no-peers --set random-8 --rows 100 --seconds 0.2 --dir DIR --work WORK");
+
+        assertThat(run.figure("Grape", "recall@10")).isGreaterThan(0.8);
+    }
+
+    @SideBySide
+    void theLongHaulSeesWhatNodesAllocate() throws Exception {
+        CommandRun run = bench("longhaul --minutes 0.02 --warm-up 0.005 --points 100 --writes 50 --searches 10"
+                + " --idle-seconds 0.1 --dir DIR");
+
+        assertThat(run.figure("node 3", "allocated KiB/s")).isPositive();
+    }
+
+    /** Nodes that are seconds old need not be flat. */
+    @SideBySide
+    void theSoakMeetsNoOtherErrorsThanItAsksForAndEndsByItsVerdict() throws Exception {
+        CommandRun run = run(ChaosCluster.SHORT_LIVED, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
+                .assertReported();
+
+        assertThat(run.printed()).contains("no error that was not asked for");
+        assertThat(run.exitCode()).isEqualTo(run.printed().contains("NOT FLAT") ? 1 : 0);
+        assertThat(run.figure("sessions, node 1", "most")).isPositive();
+    }
+
+    @SideBySide
+    void indexesAreBuiltAndSearchedAndGetAPage() throws Exception {
+        CommandRun run = bench(
+                WITH_BOTH_COMPILERS,
+                "vectors --quick --set random-8 --rows 100 --peers lucene,jvector --work WORK --page DIR");
+
+        assertThat(run.printed()).containsIgnoringCase("| lucene").containsIgnoringCase("| jvector");
+        assertThat(out.resolve("DIR")).isDirectoryContaining("glob:**.md");
+    }
+
+    @SideBySide
+    void kernelsAreMeasuredAtTheNarrowestWidthToo() throws Exception {
+        CommandRun run = bench(WITH_BOTH_COMPILERS, "kernels --quick");
+
+        assertThat(run.figure("1-bit FastScan in cache", "128 bits")).isPositive();
+    }
+
+    @SideBySide
+    void theJournalStandsBesideARawLoopAndTheArchive() throws Exception {
+        CommandRun run = bench("journal --quick --batch-kib 4 --groups 1 --dir DIR");
+
+        assertThat(run.figure("raw", "of raw")).isOne();
+        assertThat(run.figure("Aeron Archive", "p50 us")).isPositive();
+    }
+
+    @SideBySide
+    void jmhReportsBytesBesideTime() throws Exception {
+        CommandRun run = bench("micro --quick RouterBenchmark.groupOf$");
+
+        assertThat(run.figure("RouterBenchmark.groupOf", "B/op")).isLessThan(1);
+    }
+
+    @SideBySide
+    void allRunsWhatIsNotLeftOut() throws Exception {
+        List<String> others = AllCommand.runs(true).keySet().stream()
+                .filter(name -> !name.equals("recovery"))
+                .toList();
+
+        CommandRun run = bench("all --quick --dir DIR --without " + String.join(",", others));
+
+        assertThat(run.printed()).containsOnlyOnce("# bench ");
+        assertThat(run.figure("recovery", "failed")).isZero();
+    }
+
+    @SideBySide
+    void chaosPlaysFigureEight() throws Exception {
+        assertThat(chaos("figure-8")).contains("figure 8");
+    }
+
+    @SideBySide
+    void chaosChangesTheMembers() throws Exception {
+        assertThat(chaos("membership")).contains("node 4");
+    }
+
+    /** One fault of a kind that takes too long to be sure of a place in the short schedule. Returns what was printed. */
+    private String chaos(String fault) throws Exception {
+        List<String> arguments = List.of(
+                "chaos",
+                "--seed",
+                "1",
+                "--minutes",
+                "0.01",
+                "--faults",
+                fault,
+                "--shared-disk",
+                "--dir",
+                out.toString());
+        String printed = CommandRun.grape(ChaosCluster.SHORT_LIVED, arguments, out)
+                .assertEndedWell()
+                .printed();
+        assertThat(printed).contains("LINEARIZABLE", "1 runs, 0 with violations");
+        return printed;
+    }
+
+    private CommandRun bench(String arguments) throws Exception {
+        return bench(ChaosCluster.SHORT_LIVED, arguments);
+    }
+
+    private CommandRun bench(List<String> options, String arguments) throws Exception {
+        return run(options, arguments).assertEndedWell().assertReported();
+    }
+
+    /** @param arguments with blanks between them; a word in capitals is a new directory */
+    private CommandRun run(List<String> options, String arguments) throws Exception {
+        Stream<String> words = Stream.of(("bench " + arguments).split(" "))
+                .map(word -> word.matches("[A-Z]+") ? out.resolve(word).toString() : word);
+        return CommandRun.grape(
+                options,
+                Stream.concat(words, Stream.of("--out", out.toString())).toList(),
+                out);
+    }
+}
