@@ -49,7 +49,7 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void everyLevelOfConsistencyAndLuceneFindTheNeighbours() throws Exception {
-        CommandRun run = bench("system --set random-8 --rows 100 --seconds 0.05 --rate 100 --dir DIR --work WORK");
+        CommandRun run = bench("system --set random-8 --rows 256 --seconds 0.05 --rate 100 --dir DIR --work WORK");
 
         for (String row : List.of("Grape, linearizable", "Grape, at least", "Grape, local", "Lucene, one process")) {
             assertThat(run.figure(row, "recall@10")).as(row).isGreaterThan(0.8);
@@ -102,7 +102,7 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void storesOfOneNodeAndOfThreeFindTheNeighbours() throws Exception {
-        CommandRun run = bench("stores --no-peers --set random-8 --rows 100 --seconds 0.2 --dir DIR --work WORK");
+        CommandRun run = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
 
         assertThat(run.figure("Grape", "recall@10")).isGreaterThan(0.8);
     }
@@ -130,7 +130,7 @@ class SmallestBenchmarksScenario {
     void indexesAreBuiltAndSearchedAndGetAPage() throws Exception {
         CommandRun run = bench(
                 WITH_BOTH_COMPILERS,
-                "vectors --quick --set random-8 --rows 100 --peers lucene,jvector --work WORK --page DIR");
+                "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK --page DIR");
 
         assertThat(run.printed()).containsIgnoringCase("| lucene").containsIgnoringCase("| jvector");
         assertThat(out.resolve("DIR")).isDirectoryContaining("glob:**.md");

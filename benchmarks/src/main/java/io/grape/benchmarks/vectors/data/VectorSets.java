@@ -3,6 +3,7 @@ package io.grape.benchmarks.vectors.data;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.demo.data.VectorFile;
+import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -26,7 +27,10 @@ public final class VectorSets {
     private static final String RANDOM = "random-";
     private static final int RANDOM_CENTRES = 1_000;
     private static final int QUERIES = 1_000;
-    private static final int LEAST_ROWS = 100;
+
+    /** Of fewer no graph is begun, and who builds one would wait for ever. */
+    private static final int LEAST_ROWS = GraphConfig.of(1).firstRows();
+
     private static final int GLOVE_HELD_OUT = 10_000;
     private static final int GLOVE_DIMENSION = 100;
     private static final int GLOSS_DIMENSION = 384;

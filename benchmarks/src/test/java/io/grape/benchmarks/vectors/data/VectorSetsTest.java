@@ -49,7 +49,7 @@ class VectorSetsTest {
         "sift, 1000, is none of",
         "random-x, 1000, is none of",
         "random-0, 1000, is none of",
-        "random-8, 99, at least 100"
+        "random-8, 255, at least 256"
     })
     void aWrongNameOrTooFewRowsAreNotReportedAsADefect(String name, int rows, String text) {
         assertThatThrownBy(() -> VectorSets.prepare(name, directory, directory, rows))
