@@ -10,10 +10,6 @@
     </parent>
     <artifactId>grape-simulation</artifactId>
     <name>Grape simulation</name>
-    <properties>
-        <!-- No other module can be built meanwhile, and a schedule takes one processor. -->
-        <forkCount>2</forkCount>
-    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-node</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
