@@ -45,7 +45,8 @@ final class Foundations {
     /** From so many groups on, idle ones rest: below, all heartbeats fit a frame that is sent anyway. */
     private static final int RESTING_GROUPS = 32;
 
-    private static final int REST_AFTER_TIMEOUTS = 10;
+    /** To wake costs a group nothing; to stay awake, a heartbeat and its answer for each peer and interval. */
+    private static final int REST_AFTER_TIMEOUTS = 2;
 
     private Foundations() {}
 

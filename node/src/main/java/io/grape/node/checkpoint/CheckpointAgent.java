@@ -33,6 +33,7 @@ final class CheckpointAgent implements Agent {
     private final CheckpointVerifier verification;
     private final LogEntry entry = new LogEntry();
     private long lastIndex;
+    private long lastTimeAdvances;
     private long lastPosition;
     private long lastNs;
     private boolean applying;
@@ -56,6 +57,7 @@ final class CheckpointAgent implements Agent {
         this.steps = setting.steps();
         this.verification = setting.verification();
         this.lastIndex = state.applied().get();
+        this.lastTimeAdvances = state.machine().timeAdvances();
         this.lastPosition = journalPosition.getAsLong();
         this.lastNs = clock.nanoTime();
     }
@@ -99,13 +101,23 @@ final class CheckpointAgent implements Agent {
     private int captureIfDue() {
         long index = state.applied().get();
         long nowNs = clock.nanoTime();
-        boolean due = policy.isDue(index - lastIndex, journalPosition.getAsLong() - lastPosition, nowNs - lastNs)
-                || (checkpointer.isRequested() && index > checkpointer.newestIndex());
+        long entries = index - lastIndex;
+        long bytes = journalPosition.getAsLong() - lastPosition;
+        boolean isWanted = checkpointer.isRequested() && index > checkpointer.newestIndex();
+        boolean due = isWanted || policy.isDue(entries, bytes, nowNs - lastNs);
         // A checkpoint would leave the files of an open store, and without more entries none would follow.
         if (!due || !checkpointer.isIdle() || !leaving.isEmpty()) {
             return 0;
         }
-        capture(index, nowNs);
+        boolean hasOnlyTimePassed = entries == state.machine().timeAdvances() - lastTimeAdvances;
+        if (hasOnlyTimePassed && !isWanted && !policy.isLong(entries, bytes)) {
+            // That is replayed at no cost, and a thousand idle groups would force their files for it. Linking may have
+            // gone on.
+            StateCapture.requestGraphs(state.machine());
+            lastNs = nowNs;
+        } else {
+            capture(index, nowNs);
+        }
         return 1;
     }
 
@@ -118,6 +130,7 @@ final class CheckpointAgent implements Agent {
                 entry.term(),
                 state.members().membership());
         lastIndex = index;
+        lastTimeAdvances = state.machine().timeAdvances();
         lastPosition = journalPosition.getAsLong();
         lastNs = nowNs;
         checkpointer.counters().captured(clock.nanoTime() - nowNs);
@@ -138,6 +151,7 @@ final class CheckpointAgent implements Agent {
                 .load(manifest.index(), manifest.state(), id -> arrived.stores().getOrDefault(id, NoStore.INSTANCE));
         state.members().reset(manifest.membership());
         lastIndex = manifest.index();
+        lastTimeAdvances = state.machine().timeAdvances();
         lastNs = clock.nanoTime();
         // Last: from here on others may believe that entries up to the snapshot are applied.
         state.applied().set(manifest.index());

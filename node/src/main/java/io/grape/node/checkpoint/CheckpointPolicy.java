@@ -5,7 +5,7 @@ package io.grape.node.checkpoint;
  *
  * @param entries         entries applied since the last one from which another is due
  * @param journalBytes    bytes written to the journal since then from which another is due
- * @param intervalNs      time since then after which another is due if anything was applied
+ * @param intervalNs      time since then after which another is due if more was applied than the passing of time
  * @param minIntervalNs   least time between the begins of two, so that forces never follow one another without a pause
  * @param trailing        what is kept in the log although the checkpoint covers it, for followers that are a little behind
  */
@@ -38,6 +38,11 @@ public record CheckpointPolicy(
     boolean isDue(long entriesSince, long bytesSince, long nsSince) {
         return entriesSince > 0
                 && nsSince >= minIntervalNs
-                && (entriesSince >= entries || bytesSince >= journalBytes || nsSince >= intervalNs);
+                && (isLong(entriesSince, bytesSince) || nsSince >= intervalNs);
+    }
+
+    /** Whether the log since the last checkpoint is reason enough for another, whatever it holds. */
+    boolean isLong(long entriesSince, long bytesSince) {
+        return entriesSince >= entries || bytesSince >= journalBytes;
     }
 }

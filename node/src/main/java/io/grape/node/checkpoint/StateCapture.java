@@ -33,8 +33,6 @@ public record StateCapture(
                 throw new IllegalStateException("collection " + collection.id() + " is not in files");
             }
             PointStore store = mapped.points();
-            // In step, so that little is linked again after a crash; the two need not match.
-            mapped.collection().requestIndexCheckpoint();
             StoreManifest manifest = store.image(index);
             sections.add(new StoreSection(
                     collection.id(),
@@ -43,6 +41,17 @@ public record StateCapture(
                     manifest,
                     new int[0][]));
         }
+        // In step, so that little is linked again after a crash; the two need not match.
+        requestGraphs(machine);
         return new StateCapture(groupId, index, term, membership, machine.save(), sections);
+    }
+
+    /** Asks the builder to make those graphs durable that have changed. */
+    static void requestGraphs(StateMachine machine) {
+        for (Collection collection : machine.catalog().all()) {
+            if (collection.store() instanceof MappedStore mapped) {
+                mapped.collection().requestIndexCheckpoint();
+            }
+        }
     }
 }

@@ -5,7 +5,7 @@ package io.grape.node.config;
  *
  * @param entries          entries applied since the last checkpoint from which another is taken
  * @param journalMib       MiB written to the journal since then from which another is taken
- * @param intervalSeconds  time since then after which another is taken if anything was applied
+ * @param intervalSeconds  time since then after which another is taken if more was applied than the passing of time
  * @param trailingEntries  entries that stay in the log for followers that are a little behind
  * @param trailingMib      MiB of the journal from which on fewer of them stay
  * @param sendMibPerSecond most MiB a second that a node sends of snapshots, all groups together

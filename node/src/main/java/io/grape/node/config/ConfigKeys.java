@@ -151,7 +151,7 @@ public final class ConfigKeys {
                     "checkpoint",
                     "interval-s",
                     "s",
-                    "Time since the last checkpoint after which another is taken, if anything was applied",
+                    "Time since the last checkpoint after which another is taken, if more was applied than the passing of time",
                     config -> config.journal().checkpoint().intervalSeconds()),
             new ConfigKey(
                     "checkpoint",

@@ -16,13 +16,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Replicated time is never ahead of real time, drift of the monotonic clocks aside: a leader counts from the moment
  * at which this node saw itself lead, what it counted for a proposal that was not committed is lost, and an old leader
- * cannot commit anything after a new one counts. So clients are remembered for at least the expiry, and after changes of
- * leader a little longer.
+ * cannot commit anything after a new one counts. A write counts as made at the last step before it. So clients are remembered for the expiry less at most one
+ * step, and after changes of leader a little longer.
  *
  * <p>Thread: the inbound agent's. Allocates nothing.
  */
 final class ReplicatedClock implements InboundDuty {
-    /** A client is forgotten at most this part of the expiry too late. */
+    /** A client is forgotten at most this part of the expiry too early. */
     private static final int STEPS_PER_EXPIRY = 16;
 
     /** In place of a term while this node does not lead. */

@@ -52,6 +52,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private volatile long catalogRevision;
 
     private long index;
+    private long timeAdvances;
     private StoreDisposal disposal = StoreDisposal.AT_ONCE;
 
     /**
@@ -321,6 +322,12 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private void onTimeAdvance(DirectBuffer payload, int offset) {
         advance.wrapAndApplyHeader(payload, offset, header);
         writes.advance(advance.elapsedMs(), advance.expiryMs());
+        timeAdvances++;
+    }
+
+    /** Returns how many of the entries that this object has applied only let time pass. Thread: the apply agent's. */
+    public long timeAdvances() {
+        return timeAdvances;
     }
 
     /**

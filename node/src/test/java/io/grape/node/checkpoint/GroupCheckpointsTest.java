@@ -2,9 +2,11 @@ package io.grape.node.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.node.request.Requests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -119,6 +121,39 @@ class GroupCheckpointsTest {
             assertThat(newest(cluster)).isZero();
             cluster.write(1, 0, 1000);
             cluster.run("a checkpoint by bytes", () -> newest(cluster) > 20);
+        }
+    }
+
+    @Test
+    void thePassingOfTimeAloneIsWorthACheckpointOnlyWhenItFillsTheLog() throws Exception {
+        CheckpointPolicy byTime = new CheckpointPolicy(
+                20, 1L << 40, TimeUnit.MILLISECONDS.toNanos(10), 0, new CheckpointPolicy.Trailing(0, 0));
+        try (Cluster cluster = new Cluster(directory, 1, byTime, 4096)) {
+            Replica replica = cluster.start(1);
+            cluster.createCollection("a");
+            long created = replica.applied();
+            cluster.run("a checkpoint by time", () -> newest(cluster) == created);
+
+            letTimePass(cluster, 25);
+            cluster.run("a checkpoint by entries", () -> newest(cluster) >= created + 20);
+            long byEntries = newest(cluster);
+            letTimePass(cluster, 5);
+            cluster.kill(1);
+            Replica again = cluster.start(1);
+            assertThat(again.applied()).isEqualTo(byEntries);
+
+            cluster.write(1, 0, 1);
+            letTimePass(cluster, 1);
+            cluster.run("a checkpoint of the write", () -> newest(cluster) >= again.applied() - 1);
+        }
+    }
+
+    private static void letTimePass(Cluster cluster, int entries) throws Exception {
+        for (int entry = 0; entry < entries; entry++) {
+            cluster.leader().propose(new Requests().timeAdvance(1, 60_000));
+            for (int ms = 0; ms < 2_000; ms++) {
+                cluster.turn();
+            }
         }
     }
 
