@@ -19,7 +19,6 @@ import javax.tools.ToolProvider;
  * only its own processes have on their class path.
  */
 final class LibraryContender implements Contender {
-
     private final List<ChildJvm> members = new ArrayList<>();
     private final String endpoints;
 

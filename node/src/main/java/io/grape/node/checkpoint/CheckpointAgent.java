@@ -109,16 +109,19 @@ final class CheckpointAgent implements Agent {
         if (!due || !checkpointer.isIdle() || !leaving.isEmpty()) {
             return 0;
         }
-        boolean hasOnlyTimePassed = entries == state.machine().timeAdvances() - lastTimeAdvances;
-        if (hasOnlyTimePassed && !isWanted && !policy.isLong(entries, bytes)) {
-            // That is replayed at no cost, and a thousand idle groups would force their files for it. Linking may have
-            // gone on.
+        if (isAllSavedButTime(entries) && !isWanted && !policy.isLong(entries, bytes)) {
+            // Linking may have gone on.
             StateCapture.requestGraphs(state.machine());
             lastNs = nowNs;
         } else {
             capture(index, nowNs);
         }
         return 1;
+    }
+
+    /** Time is replayed at no cost, and a thousand idle groups would force their files for it. The last checkpoint may have failed, though. */
+    private boolean isAllSavedButTime(long entries) {
+        return entries == state.machine().timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
     }
 
     private void capture(long index, long nowNs) {

@@ -2,7 +2,9 @@ package io.grape.node.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.node.request.Requests;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +12,25 @@ import org.junit.jupiter.api.io.TempDir;
 class FullDiskScenario {
     @TempDir
     Path directory;
+
+    @Test
+    void aCheckpointThatFailedIsTriedAgainAlthoughOnlyTimePasses() throws Exception {
+        FullDisk files = new FullDisk(Long.MAX_VALUE);
+        CheckpointPolicy byTime = new CheckpointPolicy(
+                1L << 40, 1L << 40, TimeUnit.SECONDS.toNanos(10), 0, new CheckpointPolicy.Trailing(0, 0));
+        try (Cluster cluster = new Cluster(directory, 1, byTime, Replica.SEGMENT_ROWS)) {
+            cluster.files(files);
+            Replica replica = cluster.start(1);
+            files.room(0);
+            cluster.createCollection("a");
+            cluster.run("a failure", () -> replica.checkpoints().counters().failed() > 0);
+            files.room(Long.MAX_VALUE);
+
+            replica.propose(new Requests().timeAdvance(1, 60_000));
+
+            cluster.run("a checkpoint", () -> replica.checkpoints().counters().taken() > 0);
+        }
+    }
 
     @Test
     void aDiskWithoutRoomForAManifestCostsThatCheckpointOnly() throws Exception {
