@@ -2,6 +2,7 @@ package io.grape.benchmarks.vectors;
 
 import io.grape.benchmarks.vectors.contender.ContenderMain;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.node.demo.cluster.ShutdownHook;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ final class DriverProcess implements AutoCloseable {
     private final Process process;
     private final BufferedReader in;
     private final Writer commands;
+    private final ShutdownHook hook;
 
     /** What a driver says it spent. */
     record Spent(long wallNs, long cpuNs) {}
@@ -38,6 +40,8 @@ final class DriverProcess implements AutoCloseable {
         this.process = new ProcessBuilder(contender.command(mode, set))
                 .redirectError(ProcessBuilder.Redirect.to(log.toFile()))
                 .start();
+        // One that builds does not read its input, and would go on for minutes.
+        this.hook = ShutdownHook.add("end-driver", process::destroyForcibly);
         this.in = process.inputReader(StandardCharsets.US_ASCII);
         this.commands = process.outputWriter(StandardCharsets.US_ASCII);
     }
@@ -126,6 +130,8 @@ final class DriverProcess implements AutoCloseable {
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();
+        } finally {
+            hook.close();
         }
     }
 }

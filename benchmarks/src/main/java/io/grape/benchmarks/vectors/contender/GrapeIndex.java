@@ -56,13 +56,17 @@ final class GrapeIndex implements Index {
                 helper.close();
             }));
         }
-        while (first.backlog() > 0 || helpers.stream().anyMatch(Thread::isAlive)) {
+        while (helpers.stream().anyMatch(Thread::isAlive)) {
             first.buildWork(BATCH);
         }
         if (store.size() != job.rows()) {
             throw new IOException(store.size() + " of " + job.rows() + " rows were stored");
         }
         drain(first);
+        if (first.backlog() > 0) {
+            throw new IOException(
+                    first.backlog() + " of " + job.rows() + " rows are not linked, and the indexer has nothing to do");
+        }
         store.checkpoint(1);
     }
 

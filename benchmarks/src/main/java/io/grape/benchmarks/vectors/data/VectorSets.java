@@ -28,7 +28,7 @@ public final class VectorSets {
     private static final int RANDOM_CENTRES = 1_000;
     private static final int QUERIES = 1_000;
 
-    /** Of fewer no graph is begun, and who builds one would wait for ever. */
+    /** Of fewer no graph is begun. */
     private static final int LEAST_ROWS = GraphConfig.of(1).firstRows();
 
     private static final int GLOVE_HELD_OUT = 10_000;
