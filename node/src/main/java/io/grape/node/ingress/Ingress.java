@@ -75,8 +75,9 @@ public record Ingress(
         List<InboundDuty> ofGroups = new ArrayList<>();
         StateLimits wanted =
                 new StateLimits(scope.limits().maxClients(), scope.limits().maxCollections());
+        long originNs = clock.nanoTime();
         for (HostedGroup group : groups.all()) {
-            ofGroups.add(clockOf(group, proposals));
+            ofGroups.add(clockOf(group, proposals, originNs));
             ofGroups.add(new LimitsDuty(group, wanted, proposals));
         }
         Upkeep upkeep = scope.upkeep().apply(groups.router());
@@ -121,12 +122,13 @@ public record Ingress(
         }
     }
 
-    private InboundDuty clockOf(HostedGroup group, Proposals proposals) {
+    private InboundDuty clockOf(HostedGroup group, Proposals proposals, long originNs) {
         GroupStatus status = group.status();
         return new ReplicatedClock(
                 () -> status.isLeader() ? status.term() : ReplicatedClock.NOT_LEADING,
                 group.state()::clientCount,
                 (command, length) -> proposals.offer(group.groupId(), command, length),
-                scope.clientExpiryMs());
+                scope.clientExpiryMs(),
+                originNs);
     }
 }

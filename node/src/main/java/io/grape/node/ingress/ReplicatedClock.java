@@ -19,6 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * cannot commit anything after a new one counts. A write counts as made at the last step before it. So clients are remembered for the expiry less at most one
  * step, and after changes of leader a little longer.
  *
+ * <p>The clocks of a node's groups step at the same moments, so that their entries share frames and forces.
+ *
  * <p>Thread: the inbound agent's. Allocates nothing.
  */
 final class ReplicatedClock implements InboundDuty {
@@ -41,25 +43,30 @@ final class ReplicatedClock implements InboundDuty {
     private final Proposals proposals;
     private final int expiryMs;
     private final long intervalNs;
+    private final long originNs;
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final TimeAdvanceEncoder advance = new TimeAdvanceEncoder();
 
     private long countedTerm = NOT_LEADING;
     private long countedFromNs;
+    private long dueNs;
 
     /**
      * @param leadingTerm the term in which this node leads, or {@link #NOT_LEADING}
      * @param clientCount clients that are remembered
      * @param proposals   where the entries go
      * @param expiryMs    pause after which a client is forgotten
+     * @param originNs    steps are due at whole intervals from it
      */
-    ReplicatedClock(LongSupplier leadingTerm, IntSupplier clientCount, Proposals proposals, int expiryMs) {
+    ReplicatedClock(
+            LongSupplier leadingTerm, IntSupplier clientCount, Proposals proposals, int expiryMs, long originNs) {
         this.leadingTerm = leadingTerm;
         this.clientCount = clientCount;
         this.proposals = proposals;
         this.expiryMs = expiryMs;
         this.intervalNs = TimeUnit.MILLISECONDS.toNanos(expiryMs / STEPS_PER_EXPIRY);
+        this.originNs = originNs;
     }
 
     /** Proposes what is due. */
@@ -69,24 +76,26 @@ final class ReplicatedClock implements InboundDuty {
         long term = clientCount.getAsInt() == 0 ? NOT_LEADING : leadingTerm.getAsLong();
         if (term != countedTerm) {
             countedTerm = term;
-            countedFromNs = nowNs;
+            countFrom(nowNs);
             return 0;
         }
-        if (term == NOT_LEADING) {
-            return 0;
-        }
-        long elapsedNs = nowNs - countedFromNs;
-        if (elapsedNs < intervalNs) {
+        if (term == NOT_LEADING || nowNs - dueNs < 0) {
             return 0;
         }
         advance.wrapAndApplyHeader(buffer, 0, header)
-                .elapsedMs(TimeUnit.NANOSECONDS.toMillis(elapsedNs))
+                .elapsedMs(TimeUnit.NANOSECONDS.toMillis(nowNs - countedFromNs))
                 .expiryMs(expiryMs);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + advance.encodedLength();
         if (proposals.offer(buffer, length)) {
-            countedFromNs = nowNs;
+            countFrom(nowNs);
             return 1;
         }
         return 0;
+    }
+
+    @HotPath
+    private void countFrom(long nowNs) {
+        countedFromNs = nowNs;
+        dueNs = nowNs + intervalNs - Math.floorMod(nowNs - originNs, intervalNs);
     }
 }

@@ -33,7 +33,8 @@ class ReplicatedClockTest {
                 }
                 return !full;
             },
-            EXPIRY_MS);
+            EXPIRY_MS,
+            TimeUnit.MILLISECONDS.toNanos(nowMs));
 
     /** Turns the clock every 10 ms of the given time. */
     private void pass(long ms) {
@@ -66,16 +67,30 @@ class ReplicatedClockTest {
     @Test
     void aLeaderCountsFromTheBeginningOfItsTerm() {
         term = 3;
-        pass(900);
+        pass(200);
         term = ReplicatedClock.NOT_LEADING;
-        pass(900);
+        pass(200);
         term = 5;
-        pass(900);
+        pass(200);
         term = 6;
-        pass(900);
+        pass(400);
         assertThat(proposed).isEmpty();
-        pass(120);
-        assertThat(proposed).containsExactly(STEP_MS);
+
+        pass(10);
+        assertThat(proposed).containsExactly(400L);
+    }
+
+    @Test
+    void aClockThatBeganOrSteppedLateIsInStepWithTheOthersNextTime() {
+        pass(300);
+        term = 3;
+        full = true;
+        pass(800);
+        full = false;
+
+        pass(2 * STEP_MS);
+
+        assertThat(proposed).containsExactly(800L, 900L, STEP_MS);
     }
 
     @Test
