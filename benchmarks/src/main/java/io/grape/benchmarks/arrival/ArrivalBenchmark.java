@@ -7,6 +7,8 @@ import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.collection.IndexBuilder;
@@ -106,8 +108,10 @@ public final class ArrivalBenchmark {
         // Half as many before, to warm up.
         int arriving = (int) (settings.arrivals() * settings.seconds() * 3 / 2);
         if (set.rows() - arriving < MIN_LINKED) {
-            throw new IllegalArgumentException(set.name() + " has " + set.rows() + " rows, of which " + arriving
-                    + " are to arrive: fewer than " + MIN_LINKED + " would be there before; lower --seconds or --rate");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    set.name() + " has " + set.rows() + " rows, of which " + arriving + " are to arrive: fewer than "
+                            + MIN_LINKED + " would be there before; lower --seconds or --rate");
         }
         List<Round> rounds = new ArrayList<>();
         do {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.benchmarks.vectors.data.VectorSets;
+import io.grape.codecs.GrapeException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,7 +35,7 @@ final class ArrivalBenchmarkTest {
     @Test
     void whatWouldLeaveNothingToSearchIsRefused() {
         assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5, 0, 1)))
-                .isInstanceOf(IllegalArgumentException.class)
+                .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("lower --seconds or --rate");
     }
 
