@@ -5,6 +5,7 @@ import io.grape.benchmarks.chaos.nodes.BrokenBuild;
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.chaos.nodes.Disks;
 import io.grape.benchmarks.cluster.Directories;
+import io.grape.benchmarks.cluster.NodeYaml;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -84,6 +85,7 @@ public final class ChaosRun {
      *
      * @param seed      of schedule and clients
      * @param nodes     processes
+     * @param groups    that hold points; 0 is one for each node
      * @param duration  of the schedule
      * @param directory for data and logs; what is made there is removed unless something was violated
      * @param disks     of the nodes
@@ -93,6 +95,7 @@ public final class ChaosRun {
     public record Settings(
             long seed,
             int nodes,
+            int groups,
             Duration duration,
             Path directory,
             Disks disks,
@@ -106,6 +109,7 @@ public final class ChaosRun {
         /** Returns the command line that has the same schedule, where the network is the same. */
         public String command() {
             return "./grape chaos --seed " + seed + " --nodes " + nodes + " --minutes " + duration.toMillis() / 60_000.0
+                    + (groups == 0 ? "" : " --groups " + groups)
                     + (faults.isEmpty() ? "" : " --faults " + String.join(",", faults))
                     + (defect == null ? "" : " --defect " + defect)
                     + (disks == Disks.SHARED ? " --shared-disk" : "");
@@ -161,10 +165,10 @@ public final class ChaosRun {
         BrokenBuild defect = settings.defect() == null ? null : BrokenBuild.of(settings.defect());
         String ofAll = SHORT_LOGS + (settings.hasSecret() ? secretIn(directory) : "");
         // Each new leader has other limits to bring into its log.
-        IntFunction<String> configuration = node ->
-                ofAll + "limits:\n  max-clients: " + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
+        IntFunction<String> configuration = node -> ofAll + NodeYaml.limitsFor(settings.groups()) + "  max-clients: "
+                + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
         ChaosCluster.Build build = new ChaosCluster.Build(
-                ChaosCluster.SHORT_LIVED, configuration, settings.disks(), Network.isOurs(), defect);
+                ChaosCluster.SHORT_LIVED, settings.groups(), configuration, settings.disks(), Network.isOurs(), defect);
         ChaosResult result;
         try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), build)) {
             ChaosRun run = new ChaosRun(settings, progress, cluster);

@@ -49,6 +49,12 @@ final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "3", description = "3 or 5 processes (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
+    @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description = "That hold points (default: one for each node). From 32 on, idle ones rest.")
+    private int groups;
+
     @Option(names = "--defect", hidden = true, description = "Breaks the nodes in a known way: the run must notice.")
     @Nullable
     private String defect;
@@ -75,6 +81,10 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (groups < 0 || groups == 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--groups: shards need at least 2 to move between, not " + groups);
+        }
         try {
             ChaosRun.requireKnown(faults, defect);
         } catch (IllegalArgumentException unknown) {
@@ -88,7 +98,7 @@ final class ChaosCommand implements Callable<Integer> {
             Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
             out.println("seed " + (first + run) + (defect == null ? "" : ", broken build " + defect));
             ChaosRun.Settings settings =
-                    new ChaosRun.Settings(first + run, nodes, duration, directory, disks, defect, faults);
+                    new ChaosRun.Settings(first + run, nodes, groups, duration, directory, disks, defect, faults);
             ChaosResult result = ChaosRun.run(settings, out);
             result.print(out, settings.command());
             broken += result.violations().isEmpty() ? 0 : 1;

@@ -26,6 +26,18 @@ final class FailoverCommand implements Callable<Integer> {
     private int times;
 
     @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description = "Of the cluster that loses leaders (default: one for each node). From 32 on, idle ones rest.")
+    private int groups;
+
+    @Option(
+            names = "--idle-seconds",
+            defaultValue = "0",
+            description = "For which nothing is written before a leader is lost (default: ${DEFAULT-VALUE}).")
+    private double idleSeconds;
+
+    @Option(
             names = "--entries",
             defaultValue = "100000",
             description = "That a node misses (default: ${DEFAULT-VALUE}).")
@@ -44,8 +56,8 @@ final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
-        bench.finish(
-                FailoverBenchmark.run(directory.resolve("leaders"), quick ? 2 : times, bench.writer()), "failover");
+        FailoverBenchmark.Settings losses = new FailoverBenchmark.Settings(quick ? 2 : times, groups, idleSeconds);
+        bench.finish(FailoverBenchmark.run(directory.resolve("leaders"), losses, bench.writer()), "failover");
         CatchUpBenchmark.Settings settings =
                 quick ? new CatchUpBenchmark.Settings(2_000, 1) : new CatchUpBenchmark.Settings(entries, partitions);
         bench.finish(CatchUpBenchmark.run(directory.resolve("catch-up"), settings, bench.writer()), "catch-up");

@@ -128,9 +128,9 @@ public final class BenchCluster implements AutoCloseable {
         LocalCluster cluster = LocalCluster.create(spec, false);
         for (int node = 1; node <= wanted.nodes(); node++) {
             Path file = configuration(home, node);
-            setOfCluster(file, "groups", wanted.groups());
-            setOfCluster(file, "replicas", wanted.replicas());
-            setOfCluster(file, "shards", wanted.shards());
+            NodeYaml.setOfCluster(file, "groups", wanted.groups());
+            NodeYaml.setOfCluster(file, "replicas", wanted.replicas());
+            NodeYaml.setOfCluster(file, "shards", wanted.shards());
             Files.writeString(file, wanted.yaml(), StandardOpenOption.APPEND);
         }
         return cluster;
@@ -138,13 +138,6 @@ public final class BenchCluster implements AutoCloseable {
 
     private static Path configuration(Path home, int node) {
         return home.resolve("node-" + node).resolve("node.yaml");
-    }
-
-    private static void setOfCluster(Path file, String key, int value) throws IOException {
-        if (value > 0) {
-            String text = Files.readString(file);
-            Files.writeString(file, text.replace("cluster:\n", "cluster:\n  " + key + ": " + value + "\n"));
-        }
     }
 
     /** Returns the processes. */

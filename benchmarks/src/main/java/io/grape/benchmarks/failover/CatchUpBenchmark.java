@@ -83,7 +83,7 @@ public final class CatchUpBenchmark {
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
         try (ChaosCluster cluster =
-                ChaosCluster.start(home, NODES, ChaosCluster.Build.shipped(BenchCluster.DEFAULT_HEAP))) {
+                ChaosCluster.start(home, NODES, ChaosCluster.Build.shipped(BenchCluster.DEFAULT_HEAP, 0))) {
             try (GrapeClient client =
                     ClusterWatch.connect(cluster.processes(), BenchCluster.PATIENCE, BenchCluster.PATIENCE)) {
                 return new CatchUpBenchmark(cluster, client).measure(home, settings, progress);

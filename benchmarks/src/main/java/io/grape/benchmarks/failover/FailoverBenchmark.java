@@ -57,6 +57,15 @@ public final class FailoverBenchmark {
     private final RandomGenerator random =
             RandomGeneratorFactory.of("L64X128MixRandom").create(1);
 
+    /**
+     * What is wanted.
+     *
+     * @param times       of each loss
+     * @param groups      that hold points; 0 is one for each node
+     * @param idleSeconds without a write before each loss, so that groups may rest
+     */
+    public record Settings(int times, int groups, double idleSeconds) {}
+
     /** What is done to the leader. */
     private enum Loss {
         KILLED("killed"),
@@ -83,27 +92,30 @@ public final class FailoverBenchmark {
      * Runs it.
      *
      * @param directory on the disk to measure; what is made there is removed
-     * @param times     of each loss
      * @throws IOException if a process fails in a way that was not asked for
      */
-    public static Report run(Path directory, int times, PrintWriter progress) throws IOException {
+    public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
-        try (ChaosCluster cluster =
-                ChaosCluster.start(home, NODES, ChaosCluster.Build.shipped(BenchCluster.DEFAULT_HEAP))) {
+        try (ChaosCluster cluster = ChaosCluster.start(
+                home, NODES, ChaosCluster.Build.shipped(BenchCluster.DEFAULT_HEAP, settings.groups()))) {
             try (GrapeClient client =
                     ClusterWatch.connect(cluster.processes(), BenchCluster.PATIENCE, BenchCluster.PATIENCE)) {
-                return new FailoverBenchmark(cluster, client, progress).measure(home, times);
+                return new FailoverBenchmark(cluster, client, progress).measure(home, settings);
             }
         } finally {
             Directories.remove(home);
         }
     }
 
-    private Report measure(Path home, int times) throws IOException {
+    private Report measure(Path home, Settings settings) throws IOException {
+        int times = settings.times();
         CollectionInfo collection = client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN);
         Report report = new Report("Recovery from the loss of a leader", COLUMNS)
                 .facts(Machine.describe(home))
                 .fact("nodes", NODES + " processes on this machine, policy force, default timeouts")
+                .fact(
+                        "groups",
+                        client.groupIds().size() + ", idle for " + settings.idleSeconds() + " s before each loss")
                 .fact(
                         "another leader",
                         "from the fault until a living node says that it leads the group in a later term")
@@ -117,7 +129,7 @@ public final class FailoverBenchmark {
         List<Bar> leaders = new ArrayList<>();
         List<Bar> writes = new ArrayList<>();
         for (Loss loss : Loss.values()) {
-            Figures figures = repeat(loss, collection, times);
+            Figures figures = repeat(loss, collection, settings);
             report.row(
                     "leader " + loss.text,
                     times,
@@ -150,23 +162,28 @@ public final class FailoverBenchmark {
         return sorted.get((int) Math.round(quantile * (sorted.size() - 1)));
     }
 
-    private Figures repeat(Loss loss, CollectionInfo collection, int times) throws IOException {
+    private Figures repeat(Loss loss, CollectionInfo collection, Settings settings) throws IOException {
         List<Double> leaderMs = new ArrayList<>();
         List<Double> writesMs = new ArrayList<>();
         List<Double> faultMs = new ArrayList<>();
         long refused = 0;
         List<Integer> groups = client.groupIds();
-        for (int i = 0; i < times; i++) {
+        for (int i = 0; i < settings.times(); i++) {
             int groupId = groups.get(i % groups.size());
             try (SteadyWriter writer =
                     new SteadyWriter(cluster.processes().endpoints(), COLLECTION, pointOf(collection, groupId))) {
                 Await.until("writes", BenchCluster.PATIENCE, () -> writer.acknowledged() > 100);
                 NodeStatus leader = leader(groupId).orElseThrow();
+                if (settings.idleSeconds() > 0) {
+                    writer.hold();
+                    LockSupport.parkNanos(Math.round(settings.idleSeconds() * 1e9));
+                }
                 // Not always at the same moment of a heartbeat.
                 LockSupport.parkNanos(random.nextLong(TimeUnit.MILLISECONDS.toNanos(100)));
                 writer.begin();
                 long beginNs = System.nanoTime();
                 hurt(loss, leader.nodeId());
+                writer.release();
                 faultMs.add((System.nanoTime() - beginNs) / 1e6);
                 leaderMs.add(untilAnotherLeads(groupId, leader, beginNs) / 1e6);
                 long before = writer.acknowledged();
@@ -179,7 +196,7 @@ public final class FailoverBenchmark {
                     "%s %d of %d: group %d, another leader %.0f ms, writes again %.0f ms%n",
                     loss.text,
                     i + 1,
-                    times,
+                    settings.times(),
                     groupId,
                     leaderMs.getLast(),
                     writesMs.getLast());

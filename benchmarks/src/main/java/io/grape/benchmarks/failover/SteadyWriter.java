@@ -26,6 +26,7 @@ final class SteadyWriter implements AutoCloseable {
     private final AtomicLong refused = new AtomicLong();
     private volatile long lastNs = System.nanoTime();
     private volatile long longestNs;
+    private volatile boolean isHeld;
     private volatile boolean stopped;
 
     /** @param id a point of the group that is to be written to */
@@ -42,23 +43,41 @@ final class SteadyWriter implements AutoCloseable {
     private void write() {
         float[] vector = new float[collection.dimension()];
         while (!stopped) {
-            try {
-                vector[0] = acknowledged.get() + 1;
-                client.upsert(collection, new PointBatch(vector.length).add(id, vector));
-                long nowNs = System.nanoTime();
-                longestNs = Math.max(longestNs, nowNs - lastNs);
-                lastNs = nowNs;
-                acknowledged.incrementAndGet();
-            } catch (GrapeException | CompletionException again) {
-                refused.incrementAndGet();
+            if (!isHeld) {
+                write(vector);
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
-    /** Forgets the longest wait. */
+    private void write(float[] vector) {
+        try {
+            vector[0] = acknowledged.get() + 1;
+            client.upsert(collection, new PointBatch(vector.length).add(id, vector));
+            long nowNs = System.nanoTime();
+            longestNs = Math.max(longestNs, nowNs - lastNs);
+            lastNs = nowNs;
+            acknowledged.incrementAndGet();
+        } catch (GrapeException | CompletionException again) {
+            refused.incrementAndGet();
+        }
+    }
+
+    /** Begins no write until {@link #release}. */
+    void hold() {
+        isHeld = true;
+    }
+
+    void release() {
+        isHeld = false;
+    }
+
+    /** Forgets the longest wait. If writes are held, the next wait counts from now. */
     void begin() {
         longestNs = 0;
+        if (isHeld) {
+            lastNs = System.nanoTime();
+        }
     }
 
     /** Returns the longest time between two acknowledged writes, nanoseconds. */

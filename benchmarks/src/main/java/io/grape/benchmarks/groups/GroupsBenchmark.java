@@ -4,6 +4,7 @@ import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.ClosedLoop;
 import io.grape.benchmarks.cluster.Directories;
+import io.grape.benchmarks.cluster.NodeYaml;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.cluster.Scrape;
@@ -123,11 +124,8 @@ public final class GroupsBenchmark {
 
     private static double[] measure(Path directory, int groups, Settings settings) throws IOException {
         long beginNs = System.nanoTime();
-        // A collection takes room in each group, and each group keeps room for what may be in flight to it.
-        String limits = "limits:\n  budget-mib: " + Math.max(8192, groups * 16) + "\n  in-flight-mib: "
-                + Math.max(1, 64 / groups) + "\n";
         try (BenchCluster cluster = BenchCluster.start(
-                directory.resolve("nodes"), Wanted.THREE.withGroups(groups).withYaml(limits))) {
+                directory.resolve("nodes"), Wanted.THREE.withGroups(groups).withYaml(NodeYaml.limitsFor(groups)))) {
             CollectionInfo points;
             try (GrapeClient client = cluster.connectBusy(REQUEST_TIMEOUT)) {
                 points = cluster.collection(client, "points", DIMENSION, Metric.EUCLIDEAN);

@@ -28,7 +28,7 @@ class ChaosScenario {
         StringWriter told = new StringWriter();
 
         ChaosRun.Settings settings = new ChaosRun.Settings(
-                SEED, 3, Duration.ofSeconds(12), directory, Disks.bestIn(directory, told::write), null, FAULTS);
+                SEED, 3, 0, Duration.ofSeconds(12), directory, Disks.bestIn(directory, told::write), null, FAULTS);
 
         ChaosResult result = ChaosRun.run(settings, new PrintWriter(told));
 

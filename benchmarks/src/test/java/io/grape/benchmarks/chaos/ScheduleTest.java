@@ -51,6 +51,7 @@ class ScheduleTest {
         ChaosRun.Settings run = new ChaosRun.Settings(
                 7,
                 5,
+                64,
                 Duration.ofSeconds(12),
                 Path.of("."),
                 Disks.SHARED,
@@ -58,7 +59,7 @@ class ScheduleTest {
                 List.of("kill-majority", "hand-off"));
 
         assertThat(run.command())
-                .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --faults kill-majority,hand-off"
+                .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --groups 64 --faults kill-majority,hand-off"
                         + " --defect dedupe-off --shared-disk");
     }
 

@@ -40,7 +40,8 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void aLeaderIsLostInEachWayAndANodeMissesWhatItShould() throws Exception {
-        CommandRun run = bench("failover --times 1 --entries 500 --partitions 1 --dir DIR");
+        CommandRun run =
+                bench("failover --times 1 --groups 32 --idle-seconds 1.2 --entries 500 --partitions 1 --dir DIR");
 
         assertThat(run.printed()).contains("| leader killed", "| leader cut off", "| leader paused");
         assertThat(run.figure("missed 500 entries", "entries missed")).isPositive();

@@ -3,6 +3,7 @@ package io.grape.benchmarks.chaos.nodes;
 import io.grape.benchmarks.chaos.network.Network;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.NodeProgram;
+import io.grape.benchmarks.cluster.NodeYaml;
 import io.grape.benchmarks.process.Program;
 import io.grape.node.demo.cluster.ClusterSpec;
 import io.grape.node.demo.cluster.Hosts;
@@ -46,6 +47,7 @@ public final class ChaosCluster implements AutoCloseable {
      * What the nodes are like.
      *
      * @param jvmOptions    of each process
+     * @param groups        that hold points; 0 is one for each node
      * @param configuration sections of YAML that are added to that of each, by its id
      * @param disks         under their data
      * @param hasNetwork    whether each has a host in a {@link Network}; else they are on loopback
@@ -53,13 +55,14 @@ public final class ChaosCluster implements AutoCloseable {
      */
     public record Build(
             List<String> jvmOptions,
+            int groups,
             IntFunction<String> configuration,
             Disks disks,
             boolean hasNetwork,
             @Nullable BrokenBuild defect) {
-        /** Returns nodes as they are shipped. */
-        public static Build shipped(List<String> jvmOptions) {
-            return new Build(jvmOptions, _ -> "", Disks.SHARED, false, null);
+        /** Returns nodes as they are shipped, but for the limits that many groups need. */
+        public static Build shipped(List<String> jvmOptions, int groups) {
+            return new Build(jvmOptions, groups, _ -> NodeYaml.limitsFor(groups), Disks.SHARED, false, null);
         }
 
         /** A defect changes a class before it is loaded, and the launcher's cache has them loaded from the start. */
@@ -95,10 +98,9 @@ public final class ChaosCluster implements AutoCloseable {
         ChaosCluster chaos = new ChaosCluster(cluster, directory, build.disks(), network);
         try {
             for (int node = 1; node <= nodes; node++) {
-                Files.writeString(
-                        chaos.home(node).resolve("node.yaml"),
-                        build.configuration().apply(node),
-                        StandardOpenOption.APPEND);
+                Path file = chaos.home(node).resolve("node.yaml");
+                NodeYaml.setOfCluster(file, "groups", build.groups());
+                Files.writeString(file, build.configuration().apply(node), StandardOpenOption.APPEND);
                 chaos.equip(node);
             }
             cluster.startAll();

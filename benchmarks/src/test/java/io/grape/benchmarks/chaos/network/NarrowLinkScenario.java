@@ -43,7 +43,7 @@ class NarrowLinkScenario {
         String configuration = "index:\n  enabled: false\n"
                 + (bySnapshots ? "checkpoint:\n  entries: 100\n  trailing-entries: 10\n" : "");
         ChaosCluster.Build build =
-                new ChaosCluster.Build(ChaosCluster.SHORT_LIVED, _ -> configuration, Disks.SHARED, true, null);
+                new ChaosCluster.Build(ChaosCluster.SHORT_LIVED, 0, _ -> configuration, Disks.SHARED, true, null);
         try (ChaosCluster cluster = ChaosCluster.start(Path.of(arguments[0]), 3, build);
                 GrapeClient client = ClusterWatch.connect(cluster.processes(), PATIENCE, PATIENCE)) {
             ClusterWatch watch = new ClusterWatch(cluster.processes(), client);
