@@ -350,6 +350,7 @@ final class SimCluster {
         moves.disarm();
         placement.disarm();
         network.heal();
+        network.chunkLoss().end();
         for (SimNode node : nodes) {
             node.disk().full(false);
             node.disk().noFailure();

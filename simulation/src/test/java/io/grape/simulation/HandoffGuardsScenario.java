@@ -12,6 +12,7 @@ import io.grape.simulation.node.Defect;
 import io.grape.simulation.workload.SimClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,6 +51,15 @@ class HandoffGuardsScenario {
         RunResult guarded = run(with, seed);
         assertThat(guarded.violation()).as("seed %d with all guards", seed).isNull();
         assertThat(guarded.counts().moved() + guarded.counts().aborted()).isPositive();
+    }
+
+    @Test
+    void handOffsEndOnceChunksAreNoLongerLost() {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            assertThat(run(Defect.LOST_CHUNKS, seed).violation())
+                    .as("seed %d", seed)
+                    .isNull();
+        }
     }
 
     private static RunResult run(Defect defect, long seed) {

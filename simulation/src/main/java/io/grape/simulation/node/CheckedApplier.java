@@ -15,6 +15,7 @@ import io.grape.node.state.StateSample;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.simulation.move.MoveCommand;
 import io.grape.simulation.move.ReplicaLog;
+import io.grape.simulation.world.ChunkLoss;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,15 +29,14 @@ final class CheckedApplier implements EntryApplier, Replies {
     private static final int SEQUENCE_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + UpsertDecoder.sequenceEncodingOffset();
     private static final int SKIPPED_ONE_IN = 100;
-    private static final int LOST_ONE_IN = 3;
     private static final long PRIME = 0x100_0000_01B3L;
-    private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
     private final int nodeId;
     private final int groupId;
     private final Replies replies;
     private final NodeObserver observer;
     private final Defect defect;
+    private final ChunkLoss chunks;
     private final StateSample sample = new StateSample();
     private StateMachine state;
     private long clientId;
@@ -47,12 +47,13 @@ final class CheckedApplier implements EntryApplier, Replies {
      * @param observer hears of all
      */
     @SuppressWarnings("NullAway.Init") // state machine and applier need each other
-    CheckedApplier(int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect) {
+    CheckedApplier(int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunks) {
         this.nodeId = nodeId;
         this.groupId = groupId;
         this.replies = replies;
         this.observer = observer;
         this.defect = defect;
+        this.chunks = chunks;
     }
 
     void state(StateMachine machine) {
@@ -69,7 +70,7 @@ final class CheckedApplier implements EntryApplier, Replies {
         boolean isLost = defect.losesChunks()
                 && entryType == EntryType.COMMAND.value()
                 && MoveCommand.templateOf(payload, offset) == ImportChunkDecoder.TEMPLATE_ID
-                && scattered(index) % LOST_ONE_IN == 0;
+                && chunks.isLost(groupId, index);
         if (isLost) {
             state.apply(index, EntryType.NO_OP.value(), payload, offset, 0);
         } else if (isCommand && defect == Defect.SKIPPED_APPLY && (index + nodeId) % SKIPPED_ONE_IN == 0) {
@@ -90,11 +91,6 @@ final class CheckedApplier implements EntryApplier, Replies {
                     new ReplicaLog.ReplicaEntry(nodeId, groupId, index, entryType, payload, offset, length));
         }
         observer.onApplied(nodeId, groupId, index, hash(entryType, payload, offset, length), sample.hash());
-    }
-
-    /** Attempts take equally many entries each: were every third entry lost, it could be the same chunk of all of them. */
-    private static long scattered(long index) {
-        return (index * GOLDEN) >>> 40;
     }
 
     /** What the nodes propose themselves are commands too, but no client's. */

@@ -30,7 +30,7 @@ public enum Defect {
     ABORT_UNDOES_COMMIT,
     /** Guard 4, the other way: a commit undoes an abort. */
     COMMIT_UNDOES_ABORT,
-    /** No defect of the nodes: one chunk in three never arrives anywhere. */
+    /** No defect of the nodes: one chunk in three never arrives anywhere, until everything is healed. */
     LOST_CHUNKS,
     /** Guard 5: the same, and chunks are taken wherever they begin. */
     CHUNKS_WITH_GAPS,

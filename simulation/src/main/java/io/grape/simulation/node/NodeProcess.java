@@ -159,7 +159,12 @@ final class NodeProcess {
                 config, log, snapshots, log.hardState(), in.clock().nanoTime(), tracer.starting(nodeId, log));
         boolean isMetadata = groupId == HostedGroups.METADATA;
         CheckedApplier applier = new CheckedApplier(
-                in.nodeId(), groupId, new ReplyPublisher(registry, groupId), in.observer(), settings.defect());
+                in.nodeId(),
+                groupId,
+                new ReplyPublisher(registry, groupId),
+                in.observer(),
+                settings.defect(),
+                in.network().chunkLoss());
         StateMachine state = new StateMachine(
                 isMetadata ? NoStore::create : (_, dimension, metric) -> new MemoryStore(dimension, metric),
                 applier,

@@ -67,6 +67,7 @@ public final class VirtualNetwork {
     private final SplittableRandom random;
     private final PriorityQueue<Packet> inTransit = new PriorityQueue<>();
     private final Long2ObjectHashMap<Link> links = new Long2ObjectHashMap<>();
+    private final ChunkLoss chunkLoss = new ChunkLoss();
     private LinkQuality quality = LinkQuality.GOOD;
     private Refusing refusing = Refusing.NEVER;
     private long nextOrdinal;
@@ -147,6 +148,11 @@ public final class VirtualNetwork {
     /** Mends every link. */
     public void mend() {
         links.values().forEach(link -> link.isCut = false);
+    }
+
+    /** Returns what is lost of hand-offs, whatever the links are like. */
+    public ChunkLoss chunkLoss() {
+        return chunkLoss;
     }
 
     /** Mends every link, and gives all of them the good quality. */
