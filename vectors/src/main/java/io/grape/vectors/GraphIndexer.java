@@ -68,8 +68,8 @@ public final class GraphIndexer implements AutoCloseable {
 
     /**
      * Codes rows that wait where many do, links up to {@code limit}, and looks at up to {@code limit} nodes where a sweep is due. Where
-     * nothing else is to be done, and a search asked for a recall, measures which beam that takes. Of a graph that was opened, a
-     * few searches come first, for the sake of those that follow.
+     * nothing else is to be done, and a search asked for a recall, measures which beam that takes. Of a graph that was opened,
+     * the pages are checked first; then come a few searches, for the sake of those that follow.
      *
      * @return rows linked or passed over, searches tried, nodes looked at and samples taken; 0 when there is nothing to do
      * @throws io.grape.vectors.model.VectorsException BUDGET_EXCEEDED, DISK_FULL: the graph stays as it is, and searches
@@ -116,17 +116,13 @@ public final class GraphIndexer implements AutoCloseable {
         }
     }
 
-    /** Reads what the sweep has not asked the disk for yet; a page that it does not give is damage of the graph, with its place. */
+    /** Not before the disk has given every page: a compiled load of a vector that meets a bad one ends the process (docs/adr/0037). */
     private int rehearse() {
-        try {
-            return rehearsal == null ? 0 : rehearsal.work(opened);
-        } catch (InternalError unreadable) {
-            if (sweep != null) {
-                sweep.requireAllReadable();
-            }
-            // A page of the store's, then, or one that can be read now.
-            throw unreadable;
-        }
+        return rehearsal == null || isOpening() ? 0 : rehearsal.work(opened);
+    }
+
+    private boolean isOpening() {
+        return sweep != null && sweep.isOpening();
     }
 
     /**
@@ -164,7 +160,7 @@ public final class GraphIndexer implements AutoCloseable {
      * rows one by one. Many may still wait to be linked, if they have codes. The thread that builds; not for a helper.
      */
     public boolean isReadyForSearches() {
-        if ((sweep != null && sweep.isOpening()) || (rehearsal != null && !rehearsal.isDone())) {
+        if (isOpening() || (rehearsal != null && !rehearsal.isDone())) {
             return false;
         }
         int linked = graph.indexedAcquire();

@@ -74,7 +74,7 @@ class ReadyForSearchesTest {
     }
 
     @Test
-    void aGraphThatWasOpenedIsReadyForSearchesWhenItWasTriedAndRead() {
+    void aGraphThatWasOpenedIsReadyForSearchesWhenItWasReadAndTried() {
         try (VectorCollection collection = open(100, 100_000)) {
             fill(collection, 0, 2_000);
             drain(collection);
@@ -83,12 +83,12 @@ class ReadyForSearchesTest {
         IndexBuilder builder = new IndexBuilder();
         try (VectorCollection collection = open(100, 100_000)) {
             builder.add(collection);
-            turn(builder, 50);
-            assertThat(builder.isReadyForSearches()).as("it is being tried").isFalse();
-            turn(builder, 150);
+            turn(builder, 200);
             assertThat(builder.isReadyForSearches())
                     .as("its pages are being read")
                     .isFalse();
+            turn(builder, 100);
+            assertThat(builder.isReadyForSearches()).as("it is being tried").isFalse();
             drain(builder);
             assertThat(builder.isReadyForSearches()).isTrue();
         }

@@ -246,22 +246,9 @@ public final class GraphSweep {
     /** Every page of an opened graph is asked for once. One that the disk does not give is found here, and not by each start again. */
     private void requireReadable() {
         int to = Math.min(end, readable + READ_AHEAD_NODES);
-        requireReadable(readable, to);
-        readable = to;
-    }
-
-    /**
-     * Asks for every page at once, because a search met one that the disk does not give.
-     *
-     * @throws VectorsException CORRUPT_FILE with file and offset; the graph is built again at the next start
-     */
-    public void requireAllReadable() {
-        requireReadable(0, graph.indexedAcquire());
-    }
-
-    private void requireReadable(int from, int to) {
         try {
-            nodes.requireReadable(from, to);
+            nodes.requireReadable(readable, to);
+            readable = to;
         } catch (VectorsException e) {
             if (e.reason() != Reason.CORRUPT_FILE) {
                 throw e;
