@@ -87,7 +87,8 @@ class ReadyForSearchesTest {
             assertThat(builder.isReadyForSearches())
                     .as("its pages are being read")
                     .isFalse();
-            turn(builder, 100);
+            // Reading takes 500 turns, and trying 100.
+            turn(builder, 350);
             assertThat(builder.isReadyForSearches()).as("it is being tried").isFalse();
             drain(builder);
             assertThat(builder.isReadyForSearches()).isTrue();
