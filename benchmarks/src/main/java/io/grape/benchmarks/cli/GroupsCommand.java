@@ -33,11 +33,17 @@ final class GroupsCommand implements Callable<Integer> {
             description = "That are written in turn (default: ${DEFAULT-VALUE}).")
     private int points;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Of each load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "20", description = "Of the closed loop (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(names = "--rate", defaultValue = "1000", description = "Writes a second (default: ${DEFAULT-VALUE}).")
     private int rate;
+
+    @Option(
+            names = "--rate-seconds",
+            defaultValue = "300",
+            description = "At that rate (default: ${DEFAULT-VALUE}, in which every group takes a checkpoint).")
+    private double rateSeconds;
 
     @Option(
             names = "--idle-seconds",
@@ -61,8 +67,8 @@ final class GroupsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         GroupsBenchmark.Settings settings = bench.isQuick()
-                ? new GroupsBenchmark.Settings(List.of(1, 64), points, 3, 300, 5, 8)
-                : new GroupsBenchmark.Settings(groups, points, seconds, rate, idleSeconds, restSeconds);
+                ? new GroupsBenchmark.Settings(List.of(1, 64), points, 3, 300, 3, 5, 8)
+                : new GroupsBenchmark.Settings(groups, points, seconds, rate, rateSeconds, idleSeconds, restSeconds);
         bench.finish(GroupsBenchmark.run(directory, settings), "groups");
         return 0;
     }

@@ -7,7 +7,6 @@ import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.NodeYaml;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.cluster.Scrape;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -34,6 +33,8 @@ public final class GroupsBenchmark {
     private static final int WINDOW = 256;
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final String JOURNALED = "grape_journal_sync_seconds_count";
+    private static final String CHECKPOINTS = "grape_checkpoints_total";
+    private static final Column IDLE = Column.lower("idle, % of a core, a node", 2);
     private static final List<Column> COLUMNS = List.of(
             Column.higher("writes/s, " + WINDOW + " in flight", 0),
             Column.lower("p50 ms", 2),
@@ -41,8 +42,10 @@ public final class GroupsBenchmark {
             new Column("forces/s of a node", 0),
             Column.lower("p50 ms at the rate", 2),
             Column.lower("p99 ms at the rate", 2),
+            Column.lower("p99.9 ms at the rate", 2),
+            new Column("checkpoints of a node meanwhile", 0),
             Column.lower("not acknowledged", 0),
-            Column.lower("idle, % of a core, a node", 2),
+            IDLE,
             Column.lower("resident MiB, a node", 0),
             Column.lower("seconds to form", 1),
             Column.lower("to stop a node", 1),
@@ -53,13 +56,20 @@ public final class GroupsBenchmark {
      *
      * @param groups      numbers of groups, a row each
      * @param ids         of the points, which are written in turn
-     * @param seconds     of each load
+     * @param seconds     of the closed loop
      * @param rate        writes a second, open loop
+     * @param rateSeconds at that rate
      * @param idleSeconds over which idle nodes are watched
      * @param restSeconds before that, after the graphs are complete, in which the groups come to rest
      */
     public record Settings(
-            List<Integer> groups, int ids, double seconds, int rate, double idleSeconds, double restSeconds) {
+            List<Integer> groups,
+            int ids,
+            double seconds,
+            int rate,
+            double rateSeconds,
+            double idleSeconds,
+            double restSeconds) {
         /** Copies the list. */
         public Settings {
             groups = List.copyOf(groups);
@@ -91,8 +101,11 @@ public final class GroupsBenchmark {
                         "writes",
                         "one point of " + DIMENSION + " components, " + settings.ids()
                                 + " ids in turn, over all groups")
-                .fact("rate", settings.rate() + "/s, open loop, latency from the intended time")
-                .fact("each load", settings.seconds() + " s")
+                .fact(
+                        "rate",
+                        settings.rate() + "/s for " + settings.rateSeconds()
+                                + " s, open loop, latency from the intended time")
+                .fact("closed loop", settings.seconds() + " s")
                 .fact(
                         "idle",
                         settings.idleSeconds() + " s without a client, before the loads, after "
@@ -114,7 +127,7 @@ public final class GroupsBenchmark {
                 "Processor time of an idle node",
                 Axis.linear("% of a core"),
                 names,
-                List.of(new BarChart.Series("idle", bars(rows, 7)))));
+                List.of(new BarChart.Series("idle", bars(rows, COLUMNS.indexOf(IDLE))))));
         return report;
     }
 
@@ -137,18 +150,19 @@ public final class GroupsBenchmark {
             Outcome most;
             Outcome steady;
             double forces;
+            double checkpoints;
             try (GrapeClient client = cluster.connectBusy(REQUEST_TIMEOUT)) {
                 PointBatch batch = new PointBatch(DIMENSION);
                 float[] vector = new float[DIMENSION];
                 ClosedLoop loop = new ClosedLoop(WINDOW, n -> write(client, points, batch, vector, n % settings.ids()));
                 loop.run(settings.seconds());
-                List<Scrape> before = cluster.scrape();
+                double forcesBefore = mean(cluster, JOURNALED);
                 most = loop.run(settings.seconds());
-                forces = (BenchCluster.sum(cluster.scrape(), JOURNALED) - BenchCluster.sum(before, JOURNALED))
-                        / most.seconds()
-                        / cluster.size();
+                forces = (mean(cluster, JOURNALED) - forcesBefore) / most.seconds();
+                double checkpointsBefore = mean(cluster, CHECKPOINTS);
                 steady = new OpenLoop(settings.rate(), n -> write(client, points, batch, vector, n % settings.ids()))
-                        .run(settings.seconds());
+                        .run(settings.rateSeconds());
+                checkpoints = mean(cluster, CHECKPOINTS) - checkpointsBefore;
             }
             double residentMib = cluster.usage().residentBytes() / (double) (1 << 20) / cluster.size();
             return new double[] {
@@ -158,6 +172,8 @@ public final class GroupsBenchmark {
                 forces,
                 steady.millis(50),
                 steady.millis(99),
+                steady.millis(99.9),
+                checkpoints,
                 (double) most.failed() + steady.failed(),
                 idle,
                 residentMib,
@@ -168,7 +184,11 @@ public final class GroupsBenchmark {
         }
     }
 
-    /** A node that stops takes a checkpoint of every group, for which the loads are too short. Returns seconds. */
+    private static double mean(BenchCluster cluster, String metric) throws IOException {
+        return BenchCluster.sum(cluster.scrape(), metric) / cluster.size();
+    }
+
+    /** A node that stops takes a checkpoint of every group. Returns seconds. */
     private static double stop(BenchCluster cluster) throws IOException {
         long beginNs = System.nanoTime();
         boolean hasEnded = cluster.processes().stop(1, BenchCluster.PATIENCE) >= 0;

@@ -79,8 +79,8 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void groupsForceTheirWrites() throws Exception {
-        CommandRun run = bench(
-                "groups --groups 2 --points 100 --seconds 0.3 --rate 50 --rest-seconds 0 --idle-seconds 0.1 --dir DIR");
+        CommandRun run = bench("groups --groups 2 --points 100 --seconds 0.3 --rate 50 --rate-seconds 0.3"
+                + " --rest-seconds 0 --idle-seconds 0.1 --dir DIR");
 
         assertThat(run.figure("2 groups", "forces/s of a node")).isPositive();
     }

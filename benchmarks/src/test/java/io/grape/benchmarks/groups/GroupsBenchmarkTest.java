@@ -12,7 +12,7 @@ class GroupsBenchmarkTest {
     @Test
     void whatFailsLeavesNothingBehind(@TempDir Path parent) {
         Path directory = parent.resolve("groups");
-        GroupsBenchmark.Settings moreThanShards = new GroupsBenchmark.Settings(List.of(2_048), 1, 1, 1, 1, 1);
+        GroupsBenchmark.Settings moreThanShards = new GroupsBenchmark.Settings(List.of(2_048), 1, 1, 1, 1, 1, 1);
 
         assertThatThrownBy(() -> GroupsBenchmark.run(directory, moreThanShards))
                 .hasMessageContaining("cluster.groups: 2048");
