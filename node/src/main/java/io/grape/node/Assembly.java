@@ -194,7 +194,7 @@ final class Assembly {
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
                 .agent(replicas.requests(replies(registry)), HandoffLimits.DEFAULT, link);
         link.chunksGoTo(ingress::onChunk);
-        ProgressTimer progress = instruments.progress(views(parts, table), groups::serves);
+        ProgressTimer progress = instruments.progress(views(parts, table), table.visited(), groups::serves);
         NodeThreads waiting = waiting(transport, consensus, journal, force);
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));

@@ -9,6 +9,7 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.GroupSlot;
 import io.grape.raft.pipeline.GroupTable;
+import io.grape.raft.pipeline.ReadySlots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,7 @@ record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence app
         List<Agent> agents = parts.stream()
                 .map(part -> part.checkpoints().pipelineSide(part.raft()))
                 .toList();
-        return Rounds.ofGroups("compaction", agents, slot -> false, () -> 0, clock);
+        return Rounds.ofGroups("compaction", agents, slot -> false, new ReadySlots(agents.size()), clock);
     }
 
     /** Returns what applies the entries of all groups. */
@@ -64,6 +65,6 @@ record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence app
         for (int slot = 0; slot < parts.size(); slot++) {
             agents.add(parts.get(slot).applySide(table.at(slot), clock));
         }
-        return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table::publications, clock);
+        return Rounds.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table.ready(), clock);
     }
 }

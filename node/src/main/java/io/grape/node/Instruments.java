@@ -29,6 +29,7 @@ import io.grape.node.state.DiskRoom;
 import io.grape.node.state.NodeBudget;
 import io.grape.raft.journal.ForceAgent;
 import io.grape.raft.journal.Journal;
+import io.grape.raft.pipeline.ReadySlots;
 import io.grape.transport.NodeTransport;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
@@ -112,12 +113,13 @@ final class Instruments implements AutoCloseable {
      * Returns an agent for the pipeline that times the progress of its groups.
      *
      * @param hosted for which there is room here
+     * @param visited those that may have changed
      * @param serves whether this node is a member of a group now
      */
-    ProgressTimer progress(List<GroupView> hosted, IntPredicate serves) {
+    ProgressTimer progress(List<GroupView> hosted, ReadySlots visited, IntPredicate serves) {
         groups = List.copyOf(hosted);
         isServed = serves;
-        ProgressTimer timer = new ProgressTimer(groups, SystemNanoClock.INSTANCE, Events::leadership);
+        ProgressTimer timer = new ProgressTimer(groups, visited, SystemNanoClock.INSTANCE, Events::leadership);
         timer.register(registrar);
         return timer;
     }

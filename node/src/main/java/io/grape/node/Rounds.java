@@ -1,9 +1,9 @@
 package io.grape.node;
 
+import io.grape.raft.pipeline.ReadySlots;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
-import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NanoClock;
@@ -29,19 +29,18 @@ final class Rounds implements Agent {
     private final CompositeAgent all;
     private final Agent[] agents;
     private final IntPredicate isUrgent;
-    private final LongSupplier changes;
+    private final ReadySlots ready;
     private final NanoClock clock;
-    private boolean mayBeUrgent = true;
-    private long seenChanges;
+
     private int next;
     private long lookedNs;
 
-    private Rounds(String name, Agent[] agents, IntPredicate isUrgent, LongSupplier changes, NanoClock clock) {
+    private Rounds(String name, Agent[] agents, IntPredicate isUrgent, ReadySlots ready, NanoClock clock) {
         this.name = name;
         this.all = new CompositeAgent(agents);
         this.agents = agents;
         this.isUrgent = isUrgent;
-        this.changes = changes;
+        this.ready = ready;
         this.clock = clock;
         this.lookedNs = clock.nanoTime() - PAUSE_NS;
     }
@@ -51,13 +50,12 @@ final class Rounds implements Agent {
      *
      * @param name     of the thread, if it is the only agent there
      * @param agents   by slot of their groups
-     * @param isUrgent asked of each slot while any is, so it must cost next to nothing
-     * @param changes  a number that changes after a slot has become urgent, unless its own agent made it so
+     * @param isUrgent asked of a slot after its turn
+     * @param ready    slots that have become urgent since
      * @param clock    monotonic
      */
-    static Rounds ofGroups(
-            String name, List<Agent> agents, IntPredicate isUrgent, LongSupplier changes, NanoClock clock) {
-        return new Rounds(name, agents.toArray(Agent[]::new), isUrgent, changes, clock);
+    static Rounds ofGroups(String name, List<Agent> agents, IntPredicate isUrgent, ReadySlots ready, NanoClock clock) {
+        return new Rounds(name, agents.toArray(Agent[]::new), isUrgent, ready, clock);
     }
 
     @Override
@@ -86,24 +84,18 @@ final class Rounds implements Agent {
     }
 
     private int doUrgentWork() throws Exception {
-        long changed = changes.getAsLong();
-        if (!mayBeUrgent && changed == seenChanges) {
-            return 0;
-        }
-        seenChanges = changed;
-        mayBeUrgent = false;
         int work = 0;
-        for (int slot = 0; slot < agents.length; slot++) {
-            if (isUrgent.test(slot)) {
-                work += turn(slot);
-            }
+        for (int slot = ready.takeFrom(0); slot != ReadySlots.NONE; slot = ready.takeFrom(slot + 1)) {
+            work += turn(slot);
         }
         return work;
     }
 
     private int turn(int slot) throws Exception {
         int work = agents[slot].doWork();
-        mayBeUrgent = mayBeUrgent || isUrgent.test(slot);
+        if (agents.length > FEW && isUrgent.test(slot)) {
+            ready.add(slot);
+        }
         return work;
     }
 

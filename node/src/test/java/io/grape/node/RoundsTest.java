@@ -2,6 +2,7 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.raft.pipeline.ReadySlots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -11,8 +12,9 @@ import org.junit.jupiter.api.Test;
 class RoundsTest {
     private final List<Counting> agents = new ArrayList<>();
     private final BitSet urgent = new BitSet();
+    private final ReadySlots ready = new ReadySlots(1_000);
     private long nowNs;
-    private long changes;
+
     private int asked;
 
     private static final class Counting implements Agent {
@@ -46,7 +48,7 @@ class RoundsTest {
         for (int i = 0; i < count; i++) {
             agents.add(new Counting());
         }
-        return Rounds.ofGroups("many", List.copyOf(agents), this::isUrgent, () -> changes, () -> nowNs += 1_000_000);
+        return Rounds.ofGroups("many", List.copyOf(agents), this::isUrgent, ready, () -> nowNs += 1_000_000);
     }
 
     private boolean isUrgent(int slot) {
@@ -67,6 +69,7 @@ class RoundsTest {
     void ofManyTheUrgentOnesHaveItEveryTimeAndTheOthersInTurn() throws Exception {
         Rounds rounds = of(40);
         urgent.set(39);
+        ready.add(39);
 
         for (int turn = 0; turn < 9; turn++) {
             rounds.doWork();
@@ -90,7 +93,7 @@ class RoundsTest {
     }
 
     @Test
-    void groupsThatRestAreNotAskedAgainUntilSomethingChanges() throws Exception {
+    void groupsThatRestAreNotAskedWhenAnotherHasWork() throws Exception {
         Rounds rounds = of(1_000);
         rounds.doWork();
         asked = 0;
@@ -99,9 +102,10 @@ class RoundsTest {
         assertThat(asked).isLessThan(10);
 
         urgent.set(999);
-        changes++;
+        ready.add(999);
         rounds.doWork();
         assertThat(agents.get(999).turns).isOne();
+        assertThat(asked).isLessThan(20);
     }
 
     @Test

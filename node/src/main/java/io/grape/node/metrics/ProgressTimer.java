@@ -2,6 +2,7 @@ package io.grape.node.metrics;
 
 import io.grape.codecs.HotPath;
 import io.grape.node.metrics.LatencyFamily.Labelled;
+import io.grape.raft.pipeline.ReadySlots;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import org.agrona.concurrent.Agent;
@@ -10,22 +11,20 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Times how long entries take from the log to commit and on to the state machine, and counts changes of leader.
  *
- * <p>It looks at each group once a turn, after the consensus agent: the newest entry of a turn is marked with the time, and
+ * <p>Once a turn, after the consensus agent, it looks at the groups which that has visited and at those that apply: the newest entry of a turn is marked with the time, and
  * the mark is taken off when the commit and then the applied index have passed it. So each figure is exact to one turn of
  * the pipeline, and one entry of each turn is timed. Only a leader's entries are, because only a leader knows when an entry
  * began. Thread: the pipeline's. Allocates nothing.
  */
 public final class ProgressTimer implements Agent {
-    /** Groups looked at in one turn; with more of them, each is looked at less often. */
-    private static final int GROUPS_A_TURN = 64;
-
     private static final int MARKS = 256;
 
     private final Source[] sources;
+    private final ReadySlots visited;
     private final NanoClock clock;
     private final LatencyRecorder commits = new LatencyRecorder();
     private final LatencyRecorder applies = new LatencyRecorder();
-    private int next;
+
     private volatile long elected;
     private volatile long leaderChanges;
     private volatile long termChanges;
@@ -58,11 +57,13 @@ public final class ProgressTimer implements Agent {
 
     /**
      * @param groups   of the pipeline
+     * @param visited  those that may have changed, by their place in the list
      * @param clock    monotonic
      * @param listener told of leaders
      */
-    public ProgressTimer(List<? extends GroupProgress> groups, NanoClock clock, Listener listener) {
+    public ProgressTimer(List<? extends GroupProgress> groups, ReadySlots visited, NanoClock clock, Listener listener) {
         this.sources = groups.stream().map(Source::new).toArray(Source[]::new);
+        this.visited = visited;
         this.clock = clock;
         this.listener = listener;
     }
@@ -92,10 +93,13 @@ public final class ProgressTimer implements Agent {
     @HotPath
     public int doWork() {
         long nowNs = clock.nanoTime();
-        int count = Math.min(sources.length, GROUPS_A_TURN);
-        for (int i = 0; i < count; i++) {
-            look(sources[next], nowNs);
-            next = next + 1 == sources.length ? 0 : next + 1;
+        for (int slot = visited.takeFrom(0); slot != ReadySlots.NONE; slot = visited.takeFrom(slot + 1)) {
+            Source source = sources[slot];
+            look(source, nowNs);
+            // Another thread applies, which is no visit.
+            if (source.done < source.committed) {
+                visited.add(slot);
+            }
         }
         return 0;
     }

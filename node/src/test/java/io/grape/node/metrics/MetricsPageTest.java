@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.metrics.Registrar.Described;
 import io.grape.node.state.NodeBudget;
+import io.grape.raft.pipeline.ReadySlots;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
@@ -31,7 +32,7 @@ class MetricsPageTest {
                         () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, new Lookups())
                 .register(registrar);
         new GroupMetrics(List::of).register(registrar);
-        new ProgressTimer(List.of(), () -> 0, (_, _, _, _) -> {}).register(registrar);
+        new ProgressTimer(List.of(), new ReadySlots(0), () -> 0, (_, _, _, _) -> {}).register(registrar);
         new JournalMetrics(List.of(), "force").register(registrar);
         new StoreMetrics(List::of, new NodeBudget(1 << 20)).register(registrar);
         new CheckpointMetrics(List::of).register(registrar);

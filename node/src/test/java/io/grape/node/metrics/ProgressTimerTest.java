@@ -2,6 +2,7 @@ package io.grape.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.raft.pipeline.ReadySlots;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,11 +61,15 @@ class ProgressTimerTest {
         }
     }
 
-    private final Moved group = new Moved(3);
+    private final List<Moved> groups =
+            IntStream.range(0, 1_000).mapToObj(Moved::new).toList();
+    private final Moved group = groups.get(3);
+    private final ReadySlots visited = new ReadySlots(groups.size());
     private final AtomicLong clock = new AtomicLong();
     private final List<String> heard = new ArrayList<>();
     private final ProgressTimer timer = new ProgressTimer(
-            List.of(group),
+            groups,
+            visited,
             clock::get,
             (id, term, leader, here) -> heard.add(id + ":" + term + ":" + leader + ":" + here));
     private final PrometheusRegistry registry = new PrometheusRegistry();
@@ -82,7 +87,8 @@ class ProgressTimerTest {
         group.commit = 10;
         turn(3_000_000);
         group.applied = 10;
-        turn(4_000_000);
+        clock.set(4_000_000);
+        timer.doWork();
         turn(9_000_000);
         assertThat(Scrape.text(registry))
                 .contains("grape_commit_seconds_count 1")
@@ -132,25 +138,26 @@ class ProgressTimerTest {
     }
 
     @Test
-    void ofManyGroupsEachGetsItsTurn() {
-        List<Moved> many = IntStream.range(0, 100).mapToObj(Moved::new).toList();
-        ProgressTimer round = new ProgressTimer(many, clock::get, (id, _, _, _) -> heard.add("" + id));
-        many.forEach(moved -> moved.term = 1);
-        round.doWork();
-        assertThat(heard).hasSize(64);
-        round.doWork();
-        assertThat(heard).hasSize(100);
+    void onlyGroupsThatWereVisitedAreLookedAt() {
+        groups.forEach(moved -> moved.term = 1);
+        visited.add(0);
+        visited.add(999);
+
+        timer.doWork();
+
+        assertThat(heard).containsExactly("0:1:-1:false", "999:1:-1:false");
     }
 
     private void lead(long term) {
         group.leads = true;
         group.leader = 1;
         group.term = term;
-        timer.doWork();
+        turn(clock.get());
     }
 
     private void turn(long nowNs) {
         clock.set(nowNs);
+        visited.add(group.groupId);
         timer.doWork();
     }
 }

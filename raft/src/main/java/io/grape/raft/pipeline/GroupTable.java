@@ -20,12 +20,19 @@ public final class GroupTable {
     private final GroupSlot[] slots;
     private final Int2IntHashMap slotByGroupId;
     private final ReadySlots ready;
+    private final ReadySlots visited;
     private final Sequence publications = new Sequence(0);
 
     private GroupTable(GroupSlot[] slots, Int2IntHashMap slotByGroupId) {
         this.slots = slots;
         this.slotByGroupId = slotByGroupId;
         this.ready = new ReadySlots(slots.length);
+        this.visited = new ReadySlots(slots.length);
+        // What was recovered is news too.
+        for (int slot = 0; slot < slots.length; slot++) {
+            ready.add(slot);
+            visited.add(slot);
+        }
     }
 
     /** As {@link #of(Journal, List)}, for one group whose applied index the caller made. */
@@ -102,9 +109,14 @@ public final class GroupTable {
         return slots[0].group.config().nodeId();
     }
 
-    /** Returns which groups have entries to apply. */
-    ReadySlots ready() {
+    /** Returns which groups have entries to apply, for the one agent that applies them. */
+    public ReadySlots ready() {
         return ready;
+    }
+
+    /** Returns the groups whose {@link GroupStatus} may have changed, for the one agent that watches them. */
+    public ReadySlots visited() {
+        return visited;
     }
 
     /** Returns how often there was something new to apply. Any thread, which then sees that too. */
@@ -117,8 +129,9 @@ public final class GroupTable {
     @HotPath
     void publish(int slot) {
         if (slots[slot].publish()) {
-            publications.set(publications.get() + 1);
             ready.add(slot);
+            publications.set(publications.get() + 1);
         }
+        visited.add(slot);
     }
 }

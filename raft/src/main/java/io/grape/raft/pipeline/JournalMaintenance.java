@@ -14,7 +14,7 @@ import org.agrona.concurrent.Agent;
  */
 public final class JournalMaintenance implements Agent {
     /** Groups looked at in one turn; with more of them, each is looked at less often. */
-    private static final int GROUPS_A_TURN = 64;
+    private static final int GROUPS_A_TURN = 16;
 
     private final Journal journal;
     private final GroupLog[] logs;

@@ -3,11 +3,31 @@ package io.grape.raft.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.lmax.disruptor.Sequence;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReadySlotsTest {
     private static final int SLOTS = 130;
     private static final int PUBLICATIONS = 100_000;
+
+    @Test
+    void slotsAreTakenInOrderAndOneThatIsPutBackWaitsForTheNextPass() {
+        ReadySlots ready = new ReadySlots(192);
+        List.of(191, 0, 63, 64, 70, 129).forEach(ready::add);
+        List<Integer> taken = new ArrayList<>();
+
+        for (int slot = ready.takeFrom(0); slot != ReadySlots.NONE; slot = ready.takeFrom(slot + 1)) {
+            taken.add(slot);
+            if (slot == 64) {
+                ready.add(slot);
+            }
+        }
+
+        assertThat(taken).containsExactly(0, 63, 64, 70, 129, 191);
+        assertThat(ready.takeFrom(0)).isEqualTo(64);
+        assertThat(ready.takeFrom(0)).isEqualTo(ReadySlots.NONE);
+    }
 
     @Test
     void aSlotIsTakenOnceAndWithItsNeighboursOfTheWord() {
