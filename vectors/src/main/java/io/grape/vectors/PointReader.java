@@ -8,7 +8,6 @@ import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.Segment;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.BitSet;
 import org.agrona.DirectBuffer;
@@ -32,7 +31,7 @@ public final class PointReader implements AutoCloseable {
     private final ReaderPins.Pin pin;
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
-    private final UnsafeBuffer vector;
+    private final UnsafeBuffer vector = new UnsafeBuffer();
     private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
     private int payloadLength;
     private long idMost;
@@ -49,7 +48,6 @@ public final class PointReader implements AutoCloseable {
     PointReader(PointStore store) {
         this.store = store;
         this.pin = store.pins().newPin();
-        this.vector = new UnsafeBuffer(ByteBuffer.allocateDirect(store.shape().vectorBytes()));
     }
 
     /**
@@ -261,11 +259,19 @@ public final class PointReader implements AutoCloseable {
 
     @HotPath
     private void copyVector(Segment segment, int row) {
+        if (vector.capacity() == 0) {
+            makeRoomForVectors();
+        }
         MemorySegment memory = segment.memory();
         long at = segment.vectorOffset(row);
         for (int i = 0; i < vector.capacity(); i += Integer.BYTES) {
             vector.putInt(i, memory.get(INT, at + i), ByteOrder.LITTLE_ENDIAN);
         }
+    }
+
+    /** With the first point: most readers are made for one walk over ids. */
+    private void makeRoomForVectors() {
+        vector.wrap(new byte[store.shape().vectorBytes()]);
     }
 
     /** Number of the row that holds the point found, for {@code SearchParameters.rows}; a replaced point has another. */
@@ -278,7 +284,7 @@ public final class PointReader implements AutoCloseable {
         return entry.version();
     }
 
-    /** The vector as it was put: {@code dimension} little-endian float32 values from offset 0. */
+    /** The vector as it was put: {@code dimension} little-endian float32 values from offset 0; empty until a point was found. */
     public DirectBuffer vector() {
         return vector;
     }

@@ -11,7 +11,6 @@ import io.grape.vectors.RowLists;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -29,9 +28,9 @@ public final class RowCensus implements AutoCloseable {
     private final int shardBits;
     private final Supplier<Catalog> catalog;
     private final ArrayDeque<Counted> left = new ArrayDeque<>();
-    private RowCounts counts = RowCounts.NONE;
-    /** Between two walks the counts before the last, whose arrays the next one takes. */
-    private RowCounts counting = RowCounts.NONE;
+    private RowCounts counts = new RowCounts();
+    /** Between two walks the counts before the last, whose room the next one takes. */
+    private RowCounts counting = new RowCounts();
 
     private boolean isWalking;
     private boolean hasWalked;
@@ -50,13 +49,13 @@ public final class RowCensus implements AutoCloseable {
 
         @Override
         public boolean takes(long idMost, long idLeast) {
-            counting.live()[listOf(idMost, idLeast)]++;
+            counting.addLive(listOf(idMost, idLeast), 1);
             return false;
         }
 
         @Override
         public void passedDeleted(long idMost, long idLeast) {
-            counting.deleted()[listOf(idMost, idLeast)]++;
+            counting.addDeleted(listOf(idMost, idLeast), 1);
         }
 
         @Override
@@ -103,12 +102,7 @@ public final class RowCensus implements AutoCloseable {
             return false;
         }
         lookedNs = nowNs;
-        if (stateOf(catalog.get()) == state) {
-            // Of a thousand groups most rest, and need no second arrays.
-            counting = RowCounts.NONE;
-            return false;
-        }
-        return true;
+        return stateOf(catalog.get()) != state;
     }
 
     /**
@@ -149,17 +143,12 @@ public final class RowCensus implements AutoCloseable {
         Catalog now = catalog.get();
         isWalking = true;
         state = stateOf(now);
-        counting = new RowCounts(counts.walk() + 1, zeros(counting.live()), zeros(counting.deleted()));
+        counting.begin(counts.walk() + 1);
         for (Collection collection : now.all()) {
             StoreReader reader = collection.store().newReader();
             left.add(new Counted(collection.store(), reader, new Counter(collection.id())));
             reader.rewindToNow();
         }
-    }
-
-    private long[] zeros(long[] used) {
-        Arrays.fill(used, 0);
-        return used.length > 0 ? used : new long[1 << shardBits];
     }
 
     /** Returns what was counted last; valid until the next {@link #doWork}. */

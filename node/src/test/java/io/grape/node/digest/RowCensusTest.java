@@ -2,6 +2,7 @@ package io.grape.node.digest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
@@ -19,11 +20,14 @@ import io.grape.shards.table.FirstTable;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.VectorShape;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -113,9 +117,13 @@ class RowCensusTest {
         return census.counts();
     }
 
+    private static long[] byShard(IntToLongFunction rows) {
+        return IntStream.range(0, SHARDS).mapToLong(rows).toArray();
+    }
+
     private void assertCounted(RowCounts counts) {
-        assertThat(counts.live()).containsExactly(live);
-        assertThat(counts.deleted()).containsExactly(deleted);
+        assertThat(byShard(counts::live)).containsExactly(live);
+        assertThat(byShard(counts::deleted)).containsExactly(deleted);
     }
 
     @Test
@@ -140,6 +148,26 @@ class RowCensusTest {
     }
 
     @Test
+    void aWalkAfterARestTakesNoRoomForShardsWithoutRows() {
+        int shards = 4096;
+        census = new RowCensus(shards, machine::catalog);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long leastBytes = Long.MAX_VALUE;
+        for (int walk = 1; walk <= 5; walk++) {
+            upsert(1, walk, true);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            long counted = count().walk();
+            leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - before);
+            assertThat(count().walk())
+                    .as("a look that finds nothing new")
+                    .isEqualTo(counted)
+                    .isEqualTo(walk);
+        }
+
+        assertThat(leastBytes).isLessThan(shards);
+    }
+
+    @Test
     void aWalkCountsTheMomentAtWhichItBegan() {
         for (long id = 0; id < POINTS; id++) {
             upsert(1, id, true);
@@ -152,8 +180,8 @@ class RowCensusTest {
         for (int turn = 0; turn < POINTS; turn++) {
             census.doWork(7, nowNs);
         }
-        assertThat(census.counts().live()).containsExactly(before);
-        assertThat(census.counts().deleted()).containsOnly(0);
+        assertThat(byShard(census.counts()::live)).containsExactly(before);
+        assertThat(byShard(census.counts()::deleted)).containsOnly(0);
         assertCounted(count());
     }
 
@@ -181,12 +209,12 @@ class RowCensusTest {
         for (long id = 0; id < POINTS; id++) {
             upsert(1, id, true);
         }
-        assertThat(count().live()).containsExactly(live);
+        assertThat(byShard(count()::live)).containsExactly(live);
         upsert(1, 0, false);
         nowNs += RowCensus.PAUSE_NS;
         census.doWork(7, nowNs);
         catalog(8);
-        assertThat(count().live()).containsOnly(0);
-        assertThat(census.counts().deleted()).containsOnly(0);
+        assertThat(byShard(count()::live)).containsOnly(0);
+        assertThat(byShard(census.counts()::deleted)).containsOnly(0);
     }
 }

@@ -21,7 +21,7 @@ class LoadSamplerTest {
     private final ShardCounters counters = new ShardCounters(4);
     private final ShardContents held = new ShardContents(
             7, Map.of(0, new ContentDigest(30, 1, 1), 1, new ContentDigest(10, 2, 2)), Map.of(0, 300L, 1, 100L));
-    private RowCounts counted = RowCounts.NONE;
+    private final RowCounts counted = new RowCounts();
 
     @Test
     void readsWritesAndSearchesBecomeRatesAndShareOfTime() {
@@ -72,7 +72,9 @@ class LoadSamplerTest {
         GroupLoads loads = new GroupLoads(1, 4, counters, () -> held, () -> counted, 0);
         loads.count();
         assertThat(load(loads, 1).rows()).as("when replicas were compared").isEqualTo(10);
-        counted = new RowCounts(1, new long[] {29, 12, 0, 1}, new long[] {4, 0, 3, 0});
+        counted.begin(1);
+        Map.of(0, 29, 1, 12, 3, 1).forEach(counted::addLive);
+        Map.of(0, 4, 2, 3).forEach(counted::addDeleted);
         counters.searched(1);
         loads.count();
         assertThat(loads.readWork()).as("a search of 42 rows").isEqualTo(42);
