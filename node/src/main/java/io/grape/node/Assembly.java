@@ -372,7 +372,7 @@ final class Assembly {
                 journal.group(groupId),
                 Membership.ofVoters(Foundations.voters(config, groupId)),
                 new GroupCheckpoints.Settings(
-                        policy,
+                        policy.staggered(groupId),
                         checkpointResources,
                         journal.isForRepair(),
                         clock,

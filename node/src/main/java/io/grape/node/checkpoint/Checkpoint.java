@@ -7,12 +7,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A durable checkpoint, as the pipeline and the streams to followers use it.
  *
- * @param manifest   what it holds
- * @param bytes      the manifest as it is streamed
- * @param membership members as of its index
+ * @param manifest      what it holds
+ * @param manifestBytes its length; the bytes themselves would double what each group keeps for a stream that seldom comes
+ * @param membership    members as of its index
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed
-public record Checkpoint(CheckpointManifest manifest, byte[] bytes, Membership membership) {
+public record Checkpoint(CheckpointManifest manifest, int manifestBytes, Membership membership) {
     /** Reads the members of a manifest. */
     public static Checkpoint of(CheckpointManifest manifest) {
         UnsafeBuffer encoded = new UnsafeBuffer(manifest.membership());
@@ -20,7 +19,7 @@ public record Checkpoint(CheckpointManifest manifest, byte[] bytes, Membership m
         if (membership == null) {
             throw new IllegalArgumentException("checkpoint " + manifest.index() + " holds no readable membership");
         }
-        return new Checkpoint(manifest, manifest.encode(), membership);
+        return new Checkpoint(manifest, manifest.encode().length, membership);
     }
 
     /** Returns the last entry that is part of the state. */

@@ -102,6 +102,10 @@ final class CheckpointAgent implements Agent {
         long index = state.applied().get();
         long nowNs = clock.nanoTime();
         long entries = index - lastIndex;
+        if (entries == 0 && nowNs - lastNs >= policy.intervalNs()) {
+            // Its turn passes. Else the first writes after a pause would find all groups overdue.
+            lastNs = nowNs;
+        }
         long bytes = journalPosition.getAsLong() - lastPosition;
         boolean isWanted = checkpointer.isRequested() && index > checkpointer.newestIndex();
         boolean due = isWanted || policy.isDue(entries, bytes, nowNs - lastNs);

@@ -11,6 +11,12 @@ package io.grape.node.checkpoint;
  */
 public record CheckpointPolicy(
         long entries, long journalBytes, long intervalNs, long minIntervalNs, Trailing trailing) {
+    /** So many groups have limits of their own. */
+    private static final int PLACES = 1024;
+
+    /** Of the limits, what the last of them lacks. */
+    private static final double SPREAD = 1.0 / 3;
+
     /**
      * The lesser of both.
      *
@@ -32,6 +38,20 @@ public record CheckpointPolicy(
             throw new IllegalArgumentException("a checkpoint policy takes positive numbers: " + entries + ", "
                     + journalBytes + ", " + intervalNs + ", " + minIntervalNs);
         }
+    }
+
+    /**
+     * Returns the policy of one group. All groups of a node count the same time and the same journal, so with the same limits they would force
+     * their files at the same moment. Each comes a little sooner than the one before it, and none later than this policy says (docs/adr/0109).
+     */
+    public CheckpointPolicy staggered(int groupId) {
+        double sooner = SPREAD * (groupId % PLACES) / PLACES;
+        return new CheckpointPolicy(
+                entries,
+                journalBytes - (long) (sooner * journalBytes),
+                intervalNs - (long) (sooner * intervalNs),
+                minIntervalNs,
+                trailing);
     }
 
     /** Whether a checkpoint is due. */

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads and buffers that the groups of a node share for checkpoints and snapshots. Checkpoints of all groups become due at the same moment, and
+ * The threads and buffers that the groups of a node share for checkpoints and snapshots. All groups take a checkpoint when the node stops, and
  * a node may have a thousand: what they take must not grow with their number.
  *
  * <p>Any thread. Close it after the groups.

@@ -143,7 +143,7 @@ final class Checkpointer implements AutoCloseable {
                 writtenIndex = written.index();
                 newest = written;
                 writer.removeReplaced(written, this::inUse);
-                counters.durable(written.index(), clock.nanoTime() - begunNs, written.bytes().length);
+                counters.durable(written.index(), clock.nanoTime() - begunNs, written.manifestBytes());
                 counters.durableSince(clock.nanoTime());
             }
         } catch (FaultException ex) {

@@ -37,8 +37,8 @@ final class SnapshotStream {
         this.directory = directory;
         this.buffers = buffers;
         this.worker = worker;
-        this.layout = new SnapshotLayout(checkpoint.manifest(), checkpoint.bytes().length);
-        this.manifest = Arrays.copyOf(checkpoint.bytes(), layout.manifestBytes());
+        this.layout = new SnapshotLayout(checkpoint.manifest(), checkpoint.manifestBytes());
+        this.manifest = Arrays.copyOf(checkpoint.manifest().encode(), layout.manifestBytes());
         seal.putLong(SnapshotLayout.SEAL_MAGIC).putLong(checkpoint.index());
     }
 

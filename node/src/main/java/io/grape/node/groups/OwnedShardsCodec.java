@@ -37,7 +37,8 @@ final class OwnedShardsCodec {
             Map<Integer, TreeMap<Long, byte[]>> sealedClients) {}
 
     static byte[] encode(Saved saved) {
-        ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024 + saved.shards().length + saved.staged().length);
+        ExpandableArrayBuffer out = new ExpandableArrayBuffer(
+                1024 + Long.BYTES * saved.epochs().length + saved.shards().length + saved.staged().length);
         int at = putInt(out, 0, VERSION);
         at = putInt(out, at, saved.epochs().length);
         for (long epoch : saved.epochs()) {

@@ -60,7 +60,7 @@ public final class StateCodec {
             byte[] commands,
             ClientTable clients,
             StateLimits limits) {
-        ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096);
+        ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
         List<Collection> collections = catalog.all();
         int at = putInt(out, 0, nextCollectionId);
         at = putInt(out, at, VERSION);

@@ -148,6 +148,28 @@ class GroupCheckpointsTest {
         }
     }
 
+    @Test
+    void theFirstWriteAfterAPauseWaitsForTheTurnOfItsGroup() throws Exception {
+        long intervalNs = TimeUnit.SECONDS.toNanos(20);
+        CheckpointPolicy byTime =
+                new CheckpointPolicy(1L << 40, 1L << 40, intervalNs, 0, new CheckpointPolicy.Trailing(0, 0));
+        try (Cluster cluster = new Cluster(directory, 1, byTime, 4096)) {
+            long startedNs = cluster.nowNs();
+            Replica replica = cluster.start(1);
+            cluster.createCollection("a");
+            cluster.run("a checkpoint", () -> replica.checkpoints().counters().taken() > 0);
+            long turns = (cluster.nowNs() - startedNs) / intervalNs + 2;
+            cluster.run("a pause", () -> cluster.nowNs() - startedNs > turns * intervalNs + intervalNs / 10);
+
+            cluster.write(1, 0, 1);
+            cluster.write(1, 1, 2);
+
+            cluster.run("a checkpoint of both", () -> newest(cluster) == replica.applied());
+            cluster.stop(1);
+            assertThat(replica.checkpoints().counters().taken()).isEqualTo(2);
+        }
+    }
+
     private static void letTimePass(Cluster cluster, int entries) throws Exception {
         for (int entry = 0; entry < entries; entry++) {
             cluster.leader().propose(new Requests().timeAdvance(1, 60_000));

@@ -47,7 +47,7 @@ class SnapshotBlocksTest {
         CheckpointManifest manifest = source.newest();
         assertThat(manifest).isNotNull();
         checkpoint = Checkpoint.of(manifest);
-        layout = new SnapshotLayout(manifest, checkpoint.bytes().length);
+        layout = new SnapshotLayout(manifest, checkpoint.manifestBytes());
         assertThat(layout.blocks()).isGreaterThan(10);
     }
 
@@ -154,7 +154,7 @@ class SnapshotBlocksTest {
         CheckpointDirectory here = place(directory.resolve("receiver"));
         CheckpointCounters counters = new CheckpointCounters();
         IncomingSnapshot incoming = new IncomingSnapshot(
-                checkpoint.manifest(), checkpoint.bytes().length, here, worker, CheckpointStep.Listener.NONE);
+                checkpoint.manifest(), checkpoint.manifestBytes(), here, worker, CheckpointStep.Listener.NONE);
         byte[][] blocks = new byte[layout.blocks()][];
         for (int i = 0; i < blocks.length; i++) {
             blocks[i] = block(i);

@@ -86,7 +86,7 @@ class SnapshotInstallTest {
             Checkpoint whole = leader.checkpoints().newest();
             assertThat(received.receivedBytes())
                     .isPositive()
-                    .isLessThan(new SnapshotLayout(whole.manifest(), whole.bytes().length).totalBytes());
+                    .isLessThan(new SnapshotLayout(whole.manifest(), whole.manifestBytes()).totalBytes());
         }
     }
 

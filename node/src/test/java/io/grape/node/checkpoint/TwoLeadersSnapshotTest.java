@@ -65,7 +65,7 @@ class TwoLeadersSnapshotTest {
         Checkpoint checkpoint = Checkpoint.of(Objects.requireNonNull(source.newest()));
         return new Sender(
                 checkpoint,
-                new SnapshotLayout(checkpoint.manifest(), checkpoint.bytes().length),
+                new SnapshotLayout(checkpoint.manifest(), checkpoint.manifestBytes()),
                 new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker));
     }
 
@@ -148,7 +148,7 @@ class TwoLeadersSnapshotTest {
     private IncomingSnapshot incoming(Sender from, SnapshotWorker writer) {
         return new IncomingSnapshot(
                 from.checkpoint().manifest(),
-                from.checkpoint().bytes().length,
+                from.checkpoint().manifestBytes(),
                 here,
                 writer,
                 CheckpointStep.Listener.NONE);
