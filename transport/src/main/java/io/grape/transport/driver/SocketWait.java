@@ -3,6 +3,7 @@ package io.grape.transport.driver;
 import io.aeron.CommonContext;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.grape.codecs.FaultException;
@@ -104,7 +105,7 @@ final class SocketWait implements AutoCloseable {
         }
     }
 
-    /** Returns the bytes of streams that were read so far. The thread that does the driver's work. */
+    /** Returns the bytes that were read so far, of streams and of their receivers. The thread that does the driver's work. */
     @HotPath
     long receivedBytes() {
         return receivedBytes;
@@ -165,6 +166,8 @@ final class SocketWait implements AutoCloseable {
 
     /** A socket on which data comes. */
     private final class Receiving extends ReceiveChannelEndpoint {
+        private final PacedNaks naks = new PacedNaks();
+        private final NanoClock clock;
         private volatile @Nullable DatagramReader reader;
         private long received;
 
@@ -174,6 +177,16 @@ final class SocketWait implements AutoCloseable {
                 AtomicCounter statusIndicator,
                 MediaDriver.Context context) {
             super(channel, dispatcher, statusIndicator, context);
+            this.clock = context.nanoClock();
+        }
+
+        @Override
+        @HotPath
+        public void sendNakMessage(
+                ImageConnection[] senders, int sessionId, int streamId, int termId, int termOffset, int length) {
+            if (naks.isDue(sessionId, streamId, termId, termOffset, clock.nanoTime())) {
+                super.sendNakMessage(senders, sessionId, streamId, termId, termOffset, length);
+            }
         }
 
         @Override
@@ -293,6 +306,7 @@ final class SocketWait implements AutoCloseable {
             lookedNs = nowNs;
             InetSocketAddress from = super.receive(buffer);
             isReady = from != null;
+            receivedBytes += isReady ? buffer.position() : 0;
             return from;
         }
 

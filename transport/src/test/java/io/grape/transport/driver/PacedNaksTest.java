@@ -1,0 +1,109 @@
+package io.grape.transport.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.aeron.Publication;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class PacedNaksTest {
+    private static final long MS = 1_000_000;
+
+    private final PacedNaks naks = new PacedNaks();
+
+    /** Aeron asks every 2 ms; returns when it may send. */
+    private List<Integer> named(int streamId, int fromMs, int toMs) {
+        List<Integer> atMs = new ArrayList<>();
+        for (int ms = fromMs; ms < toMs; ms += 2) {
+            if (naks.isDue(7, streamId, -1, 64, ms * MS)) {
+                atMs.add(ms);
+            }
+        }
+        return atMs;
+    }
+
+    @Test
+    void aGapIsNamedEverMoreSeldomButNeverGivenUp() {
+        assertThat(named(1, 0, 40)).containsExactly(0, 2, 4, 6, 8, 10, 14, 18, 24, 30, 38);
+        assertThat(named(1, 60_000, 61_000)).hasSize(25);
+    }
+
+    @Test
+    void streamsArePacedEachByItself() {
+        named(1, 0, 1);
+        assertThat(named(1, 1_000, 1_001)).hasSize(1);
+
+        assertThat(named(2, 1_002, 1_008)).hasSize(3);
+        assertThat(named(1, 1_008, 1_040)).isEmpty();
+    }
+
+    @Test
+    void aGapAtAnotherPlaceIsNamedAtOnce() {
+        for (int streamId = 1; streamId <= 2; streamId++) {
+            named(streamId, 0, 1);
+            named(streamId, 1_000, 1_001);
+        }
+
+        assertThat(naks.isDue(7, 1, -1, 96, 1_001 * MS)).isTrue();
+        assertThat(naks.isDue(7, 2, 0, 64, 1_001 * MS)).isTrue();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void naksThatHaveQueuedUpAreReadManyToATurnOfThePoller() throws IOException {
+        int queued = 100;
+        try (DriverHandle driver =
+                        DriverHandle.forClient(DriverConfig.embedded().withThreads(DriverThreads.POLLER), 110);
+                DatagramChannel receiver = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+                Publication out = driver.aeron()
+                        .addExclusivePublication(
+                                "aeron:udp?term-length=64k|endpoint=127.0.0.1:"
+                                        + receiver.socket().getLocalPort(),
+                                1)) {
+            receiver.configureBlocking(false);
+            SocketAddress sender = null;
+            while (sender == null) {
+                driver.doWork();
+                sender = receiver.receive(ByteBuffer.allocate(1));
+            }
+            for (int i = 0; i < queued; i++) {
+                receiver.send(nakFor(out), sender);
+            }
+
+            int turnsThatRead = 0;
+            while (naksRead(driver) < queued) {
+                long before = naksRead(driver);
+                driver.doWork();
+                turnsThatRead += naksRead(driver) > before ? 1 : 0;
+            }
+
+            assertThat(turnsThatRead).isLessThan(queued / 10);
+        }
+    }
+
+    private static ByteBuffer nakFor(Publication publication) {
+        ByteBuffer bytes = ByteBuffer.allocateDirect(NakFlyweight.HEADER_LENGTH);
+        new NakFlyweight(bytes)
+                .sessionId(publication.sessionId())
+                .streamId(publication.streamId())
+                .termId(publication.initialTermId())
+                .length(64)
+                .headerType(HeaderFlyweight.HDR_TYPE_NAK)
+                .frameLength(NakFlyweight.HEADER_LENGTH);
+        return bytes;
+    }
+
+    private static long naksRead(DriverHandle driver) {
+        return driver.aeron().countersReader().getCounterValue(SystemCounterDescriptor.NAK_MESSAGES_RECEIVED.id());
+    }
+}
