@@ -3,12 +3,17 @@ package io.grape.transport.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.Publication;
+import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.grape.transport.Polling;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
@@ -89,6 +94,50 @@ class PacedNaksTest {
 
             assertThat(turnsThatRead).isLessThan(queued / 10);
         }
+    }
+
+    /** A slow machine names it more seldom still, so none can fail this. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aDriverNamesAGapThatStaysOpenNoMoreOftenThanItsPaceAllows() throws IOException {
+        try (DriverHandle driver =
+                        DriverHandle.forClient(DriverConfig.embedded().withThreads(DriverThreads.POLLER), 111);
+                Subscription in = Polling.listening(driver, 1);
+                DatagramChannel sender = DatagramChannel.open()) {
+            URI receiver = URI.create("udp://" + in.resolvedEndpoint());
+            sender.connect(new InetSocketAddress(receiver.getHost(), receiver.getPort()))
+                    .configureBlocking(false);
+            long beginNs = System.nanoTime();
+
+            int heard = 0;
+            HeaderFlyweight answer = new HeaderFlyweight(ByteBuffer.allocate(256));
+            while (heard < 40) {
+                sender.write(in.isConnected() ? heartbeatBehindAGap() : setup());
+                driver.doWork();
+                boolean isAnswered = sender.read(answer.byteBuffer().clear()) > 0;
+                heard += isAnswered && answer.headerType() == HeaderFlyweight.HDR_TYPE_NAK ? 1 : 0;
+            }
+
+            int openMs = (int) ((System.nanoTime() - beginNs) / MS);
+            assertThat(heard).isLessThan(named(1, 0, openMs).size() + 10);
+        }
+    }
+
+    private static ByteBuffer setup() {
+        ByteBuffer bytes = ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH);
+        new SetupFlyweight(bytes)
+                .streamId(1)
+                .termLength(64 << 10)
+                .mtuLength(1408)
+                .headerType(HeaderFlyweight.HDR_TYPE_SETUP)
+                .frameLength(SetupFlyweight.HEADER_LENGTH);
+        return bytes;
+    }
+
+    private static ByteBuffer heartbeatBehindAGap() {
+        ByteBuffer bytes = ByteBuffer.allocate(DataHeaderFlyweight.HEADER_LENGTH);
+        new DataHeaderFlyweight(bytes).streamId(1).termOffset(64).headerType(HeaderFlyweight.HDR_TYPE_DATA);
+        return bytes;
     }
 
     private static ByteBuffer nakFor(Publication publication) {
