@@ -15,12 +15,14 @@ import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.Pipe;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -46,13 +48,15 @@ final class SocketWait implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SocketWait.class);
 
     private final Selector selector;
+    private final Doorbell bell;
     private final Consumer<SelectionKey> onReady = this::onReady;
     private final List<DatagramBatch> batches = new ArrayList<>();
     private long receivedBytes;
     private long waits;
 
-    private SocketWait(Selector selector) {
+    private SocketWait(Selector selector, Doorbell bell) {
         this.selector = selector;
+        this.bell = bell;
     }
 
     /**
@@ -61,9 +65,12 @@ final class SocketWait implements AutoCloseable {
      * @throws FaultException FAIL_NODE if the platform has no room for it
      */
     static SocketWait open() {
+        Selector selector = null;
         try {
-            return new SocketWait(Selector.open());
+            selector = Selector.open();
+            return new SocketWait(selector, new Doorbell(selector));
         } catch (IOException failed) {
+            CloseHelper.quietClose(selector);
             throw fault("cannot be opened", failed);
         }
     }
@@ -102,6 +109,12 @@ final class SocketWait implements AutoCloseable {
     private void onReady(SelectionKey key) {
         if (key.attachment() instanceof Sending sending) {
             sending.isReady = true;
+        } else if (key.channel() instanceof Pipe.SourceChannel rung) {
+            try {
+                bell.answer(rung);
+            } catch (IOException failed) {
+                throw fault("a wake cannot be read", failed);
+            }
         }
     }
 
@@ -144,7 +157,11 @@ final class SocketWait implements AutoCloseable {
     /** Ends the wait, or the next one if there is none. */
     @HotPath
     void wake() {
-        selector.wakeup();
+        try {
+            bell.ring();
+        } catch (IOException failed) {
+            throw fault("their thread cannot be woken", failed);
+        }
     }
 
     private static FaultException fault(String what, IOException cause) {
@@ -157,7 +174,7 @@ final class SocketWait implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
+        try (bell) {
             selector.close();
         } catch (IOException failed) {
             throw fault("cannot be closed", failed);

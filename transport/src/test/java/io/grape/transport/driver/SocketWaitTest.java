@@ -7,14 +7,19 @@ import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.grape.transport.Polling;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -169,5 +174,75 @@ class SocketWaitTest {
             thread.join();
             assertThat(heard).hasValue(100);
         }
+    }
+
+    @Test
+    void aWakerThatIsInterruptedOrTooLateDoesNoHarm() {
+        SocketWait sockets = SocketWait.open();
+        try (sockets) {
+            Thread.currentThread().interrupt();
+            sockets.wake();
+            assertThat(Thread.interrupted()).isTrue();
+            sockets.await(HOUR_NS);
+
+            sockets.wake();
+            sockets.await(HOUR_NS);
+        }
+        sockets.wake();
+    }
+
+    @Test
+    void whoIsWokenNeverWaitsForALockOfTheWakers() throws InterruptedException {
+        try (SocketWait sockets = SocketWait.open()) {
+            // Loading classes takes locks.
+            serve(sockets, 3, 10);
+
+            assertThat(serve(sockets, 3, 5_000)).isZero();
+        }
+    }
+
+    @Test
+    void noWakeIsLostAmongMoreWakersThanPipes() throws InterruptedException {
+        try (SocketWait sockets = SocketWait.open()) {
+            serve(sockets, 16, 1_000);
+        }
+    }
+
+    /** Each of the wakers asks so often, and waits for the answer. Returns how often this thread found a lock taken meanwhile. */
+    private static long serve(SocketWait sockets, int wakers, int times) throws InterruptedException {
+        Queue<Semaphore> asking = new ConcurrentLinkedQueue<>();
+        Runnable waker = () -> {
+            Semaphore answered = new Semaphore(0);
+            for (int i = 0; i < times; i++) {
+                asking.add(answered);
+                sockets.wake();
+                answered.acquireUninterruptibly();
+            }
+        };
+        List<Thread> threads = Stream.generate(
+                        () -> Thread.ofPlatform().daemon().start(waker))
+                .limit(wakers)
+                .toList();
+        long before = timesBlocked();
+        for (int left = wakers * times; left > 0; left--) {
+            while (asking.isEmpty()) {
+                sockets.await(HOUR_NS);
+                if (Thread.interrupted()) {
+                    throw new InterruptedException("a wake was lost");
+                }
+            }
+            asking.remove().release();
+        }
+        long blocked = timesBlocked() - before;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        return blocked;
+    }
+
+    private static long timesBlocked() {
+        return ManagementFactory.getThreadMXBean()
+                .getThreadInfo(Thread.currentThread().threadId())
+                .getBlockedCount();
     }
 }
