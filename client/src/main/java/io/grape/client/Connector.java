@@ -11,7 +11,9 @@ import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.DriverThreads;
 import io.grape.transport.driver.IdleMode;
+import io.grape.transport.driver.WakeableIdle;
 import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
 
 /** Opens what a client stands on: driver, network, polling thread, first session. Stateless. */
 final class Connector {
@@ -20,6 +22,9 @@ final class Connector {
 
     /** Leaves the low stream ids to the cluster. */
     private static final int FIRST_IPC_STREAM_ID = 1_000;
+
+    /** Between two turns of a client that asks nothing; the driver has timers of 100 ms. */
+    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private Connector() {}
 
@@ -45,8 +50,10 @@ final class Connector {
                 config.maxInFlight(),
                 config.pinned(),
                 config.credentials());
-        ClientCore core =
-                new ClientCore(session, network, System::nanoTime, handle.pollerIdle(idle), random.nextLong());
+        WakeableIdle poller = handle.pollerIdle(idle);
+        ClientCore core = new ClientCore(session, network, System::nanoTime, poller, random.nextLong());
+        poller.restsFor(REST_NS, core::isQuiet);
+        handle.idle().restsFor(REST_NS, core::isQuiet);
         core.start();
         try {
             core.awaitSession(config.connectTimeout().toNanos());

@@ -127,6 +127,7 @@ public final class AeronNetwork implements ClientNetwork {
             isClosed = true;
             if (driver.isEmbedded()) {
                 // The driver goes with us: give it a moment to send the last messages, which close the sessions.
+                driver.idle().endRest();
                 driver.doWork();
                 LockSupport.parkNanos(CLOSE_LINGER_NS);
             }

@@ -13,24 +13,29 @@ import org.agrona.concurrent.NanoClock;
 final class ClientAgent implements Agent {
     private static final int FRAGMENT_LIMIT = 64;
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long QUIET_AFTER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientNetwork network;
     private final NanoClock clock;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
     private final LaterWork later;
+    private final RequestPool pool;
     private final Sessions sessions;
     private final Requests requests;
     private final ReplyAdapter replies;
     private final ClientView view;
     private long nextTickNs;
+    private long busyNs;
+    private volatile boolean isQuiet;
 
     /**
      * What callers hand over.
      *
      * @param requests encoded and submitted
      * @param later    to be done again after a pause
+     * @param pool     of which each request has a slot until it is answered
      */
-    record Submissions(ManyToOneConcurrentArrayQueue<RequestSlot> requests, LaterWork later) {}
+    record Submissions(ManyToOneConcurrentArrayQueue<RequestSlot> requests, LaterWork later, RequestPool pool) {}
 
     ClientAgent(
             ClientNetwork network,
@@ -44,11 +49,13 @@ final class ClientAgent implements Agent {
         this.clock = clock;
         this.submissions = submissions.requests();
         this.later = submissions.later();
+        this.pool = submissions.pool();
         this.sessions = sessions;
         this.requests = requests;
         this.replies = replies;
         this.view = view;
         this.nextTickNs = clock.nanoTime();
+        this.busyNs = nextTickNs;
     }
 
     @Override
@@ -71,7 +78,24 @@ final class ClientAgent implements Agent {
                 requests.failAll(ErrorCode.IO_FAILURE, "The media driver is lost; open a new client.");
             }
         }
+        lookForQuiet(nowNs);
         return work;
+    }
+
+    @HotPath
+    private void lookForQuiet(long nowNs) {
+        if (pool.inUse() > 0 || !later.isEmpty()) {
+            busyNs = nowNs;
+        }
+        boolean isQuietNow = nowNs - busyNs >= QUIET_AFTER_NS;
+        if (isQuietNow != isQuiet) {
+            isQuiet = isQuietNow;
+        }
+    }
+
+    /** See {@link ClientCore#isQuiet}. */
+    boolean isQuiet() {
+        return isQuiet;
     }
 
     @Override

@@ -70,7 +70,13 @@ public final class ClientCore implements AutoCloseable {
         requests = new Requests(config, pool, sessions, correlationIds, window, slotRoute);
         replies = new ReplyAdapter(sessions, requests);
         agent = new ClientAgent(
-                network, clock, new ClientAgent.Submissions(submissions, later), sessions, requests, replies, view);
+                network,
+                clock,
+                new ClientAgent.Submissions(submissions, later, pool),
+                sessions,
+                requests,
+                replies,
+                view);
         runner = new AgentRunner(idle, failure -> LOG.error("client: {}", failure.getMessage(), failure), null, agent);
     }
 
@@ -173,6 +179,11 @@ public final class ClientCore implements AutoCloseable {
         if (view.isTerminated() || runner.isClosed()) {
             throw new GrapeException(ErrorCode.CLIENT_CLOSED, "The client is closed.");
         }
+    }
+
+    /** Returns whether no request has been under way for a second, so that nothing is due but to keep the sessions. Any thread. */
+    public boolean isQuiet() {
+        return agent.isQuiet();
     }
 
     /** Gives back a slot that was not submitted. */
@@ -367,6 +378,9 @@ public final class ClientCore implements AutoCloseable {
     public void close() {
         if (isPollingThread()) {
             throw new IllegalStateException("a client cannot be closed by its own polling thread");
+        }
+        if (idle instanceof WakeableIdle wakeable) {
+            wakeable.endRest();
         }
         runner.close(CLOSE_RETRY_MS, thread -> LOG.warn("the polling thread does not stop: {}", thread.getState()));
     }

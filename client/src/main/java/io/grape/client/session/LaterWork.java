@@ -23,7 +23,12 @@ final class LaterWork {
     /** Runs what is due; what that adds waits for the next call. */
     @HotPath
     int doWork(long nowNs) {
-        return added.isEmpty() && waiting.isEmpty() ? 0 : runDue(nowNs);
+        return isEmpty() ? 0 : runDue(nowNs);
+    }
+
+    @HotPath
+    boolean isEmpty() {
+        return added.isEmpty() && waiting.isEmpty();
     }
 
     private int runDue(long nowNs) {

@@ -174,4 +174,27 @@ class ClientCoreTest {
         assertCode(ErrorCode.CLIENT_CLOSED, () -> core.acquire(0));
         assertCode(ErrorCode.CLIENT_CLOSED, core::tryAcquire);
     }
+
+    @Test
+    void itIsQuietASecondAfterItsLastRequestAndUntilTheNext() {
+        write(1);
+        run(SECOND_NS / 2);
+        assertThat(core.isQuiet()).isFalse();
+        run(SECOND_NS);
+        assertThat(core.isQuiet()).isTrue();
+
+        write(2);
+        core.doWork();
+
+        assertThat(core.isQuiet()).isFalse();
+    }
+
+    @Test
+    void itIsNotQuietWhileSomethingIsToBeTriedAgain() {
+        core.later(2 * SECOND_NS, () -> {});
+
+        run(3 * SECOND_NS / 2);
+
+        assertThat(core.isQuiet()).isFalse();
+    }
 }

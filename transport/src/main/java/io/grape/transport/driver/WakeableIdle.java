@@ -45,6 +45,7 @@ public final class WakeableIdle implements IdleStrategy {
     private volatile Link[] links = NO_LINKS;
     private volatile @Nullable Thread idling;
     private volatile long restNs;
+    private volatile BooleanSupplier mayRest = () -> true;
     private volatile boolean parksAlone = true;
     private BooleanSupplier unseen = () -> false;
     private BooleanSupplier maySleep = () -> false;
@@ -58,7 +59,7 @@ public final class WakeableIdle implements IdleStrategy {
 
     /**
      * @param mode      BACKOFF parks; the others are as they are
-     * @param maxParkNs longest park, nanoseconds; {@link #ALONE_NS} or {@link #WOKEN_NS}
+     * @param maxParkNs longest park, nanoseconds; {@link #ALONE_NS}, {@link #WOKEN_NS} or longer
      */
     public WakeableIdle(IdleMode mode, long maxParkNs) {
         this(mode, maxParkNs, null);
@@ -97,6 +98,12 @@ public final class WakeableIdle implements IdleStrategy {
      */
     public void restsFor(long parkNs) {
         restNs = parkNs;
+    }
+
+    /** As the other, but only while something holds, which the idling thread asks before each rest. */
+    public void restsFor(long parkNs, BooleanSupplier when) {
+        mayRest = when;
+        restsFor(parkNs);
     }
 
     /** Ends long parks for good, so that the thread notices soon that it is to end. */
@@ -199,6 +206,7 @@ public final class WakeableIdle implements IdleStrategy {
 
     @HotPath
     private void park() {
+        resting = resting && mayRest.getAsBoolean();
         SocketWait waitedFor = sockets;
         if (waitedFor != null && !parksAlone) {
             long atRestNs = resting && maySleep.getAsBoolean() ? sleepNs : restNs;

@@ -113,4 +113,16 @@ class WakeableIdleTest {
         thread.join();
         assertThat(taken).hasValue(200);
     }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aThreadThatMayNotRestGoesOnWithoutAWake() {
+        WakeableIdle idle = new WakeableIdle(IdleMode.BACKOFF, WakeableIdle.WOKEN_NS);
+        AtomicInteger refused = new AtomicInteger();
+        idle.restsFor(FOR_EVER_NS, () -> refused.incrementAndGet() < 0);
+
+        while (refused.get() < 3) {
+            idle.idle(0);
+        }
+    }
 }
