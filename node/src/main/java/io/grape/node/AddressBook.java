@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.NodeAddressesDecoder;
 import io.grape.codecs.sbe.NodeAddressesEncoder;
 import io.grape.node.config.MemberConfig;
 import io.grape.raft.core.RaftGroup;
+import io.grape.raft.pipeline.GroupTable;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.transport.Peer;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.slf4j.Logger;
@@ -39,6 +42,12 @@ final class AddressBook {
     private final NodeAddressesEncoder encoder = new NodeAddressesEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final NodeAddressesDecoder decoder = new NodeAddressesDecoder();
+    private final LongSupplier leaderChanges;
+
+    /** When every leader was last found among the peers: the changes until then, and the peers. */
+    private long checkedChanges = -1;
+
+    private List<Peer> checkedPeers = List.of();
     private long ledNs;
     private long askNs;
 
@@ -46,9 +55,11 @@ final class AddressBook {
      * @param nodeId  this node
      * @param nodes   what configuration and group 0 say
      * @param leaders of the groups as far as this node knows, or {@link RaftGroup#NO_NODE}; group 0 first
+     * @param leaderChanges grows when one of them changes
      * @param nowNs   monotonic
      */
-    AddressBook(int nodeId, ClusterNodes nodes, List<IntSupplier> leaders, long nowNs) {
+    AddressBook(int nodeId, ClusterNodes nodes, List<IntSupplier> leaders, LongSupplier leaderChanges, long nowNs) {
+        this.leaderChanges = leaderChanges;
         this.nodeId = nodeId;
         this.nodes = nodes;
         this.leaders = leaders.toArray(IntSupplier[]::new);
@@ -57,12 +68,11 @@ final class AddressBook {
     }
 
     /** Returns the book of a node with these groups, group 0 first. */
-    static AddressBook of(int nodeId, ClusterNodes nodes, List<RaftGroup> groups, long nowNs) {
-        return new AddressBook(
-                nodeId,
-                nodes,
-                groups.stream().<IntSupplier>map(group -> group::leaderNodeId).toList(),
-                nowNs);
+    static AddressBook of(int nodeId, ClusterNodes nodes, GroupTable groups, long nowNs) {
+        List<IntSupplier> leaders = IntStream.range(0, groups.count())
+                .<IntSupplier>mapToObj(slot -> groups.at(slot).status()::leaderNodeId)
+                .toList();
+        return new AddressBook(nodeId, nodes, leaders, groups::leaderChanges, nowNs);
     }
 
     /** Returns the nodes that can be sent to. */
@@ -83,12 +93,18 @@ final class AddressBook {
 
     @HotPath
     private boolean isLedByAStranger() {
+        List<Peer> peers = nodes.peers();
+        if (leaderChanges.getAsLong() == checkedChanges && peers.equals(checkedPeers)) {
+            return false;
+        }
         for (IntSupplier each : leaders) {
             int leader = each.getAsInt();
             if (leader != RaftGroup.NO_NODE && leader != nodeId && !nodes.isPeer(leader)) {
                 return true;
             }
         }
+        checkedChanges = leaderChanges.getAsLong();
+        checkedPeers = peers;
         return false;
     }
 

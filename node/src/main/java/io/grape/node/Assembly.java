@@ -1,12 +1,10 @@
 package io.grape.node;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.node.checkpoint.CheckpointPolicy;
 import io.grape.node.checkpoint.CheckpointResources;
 import io.grape.node.checkpoint.GroupCheckpoints;
 import io.grape.node.checkpoint.LeftReplica;
 import io.grape.node.checkpoint.LostReplica;
-import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.SecuritySettings;
 import io.grape.node.digest.GroupDigests;
@@ -175,11 +173,11 @@ final class Assembly {
         keep(stores).started(() -> groupCheckpoints.forEach(GroupCheckpoints::verifyInBackground));
         ForceAgent force = new ForceAgent(journal, clock::nanoTime, instruments.forceListener());
         ClusterNodes nodes = clusterNodes(parts.getFirst());
-        AddressBook addresses = AddressBook.of(config.nodeId(), nodes, rafts(parts), clock.nanoTime());
-        PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
-        PipelinePorts ports = new PipelinePorts(link, new RequestReplies(replies(registry), queries), clock);
         GroupTable table = GroupTable.of(
                 journal, rafts(parts), parts.stream().map(GroupParts::applied).toList());
+        AddressBook addresses = AddressBook.of(config.nodeId(), nodes, table, clock.nanoTime());
+        PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
+        PipelinePorts ports = new PipelinePorts(link, new RequestReplies(replies(registry), queries), clock);
         ConsensusAgent consensus = new ConsensusAgent(
                 table, journal, inbound, durablePosition(journal, force), ports, PipelineConfig.defaults());
         boolean isNew = journal.group(HostedGroups.METADATA).lastIndex() == 0;
@@ -188,7 +186,9 @@ final class Assembly {
         SessionManager sessions = new SessionManager(
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
         UpkeepParts upkeep = UpkeepParts.of(
-                config, new UpkeepParts.Watched(groups, digests, instruments.requests(), threads::get), clock);
+                config,
+                new UpkeepParts.Watched(groups, table::leaderChanges, digests, instruments.requests(), threads::get),
+                clock);
         RequestScope scope = scope(journal, parts, upkeep.upkeep());
         ReplicaParts replicas = ReplicaParts.of(config, parts, groups, clusterState(parts.getFirst()), inbound, clock);
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
@@ -224,10 +224,10 @@ final class Assembly {
     }
 
     private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
-        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, isForced());
+        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, config.syncPolicy());
         waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
         waiting.appliesOf(consensus.groups());
-        waiting.sleepWhen(consensus::allRest, config.timing().heartbeatMs());
+        waiting.sleepWhen(consensus::allRest, consensus.sleepNs());
         return waiting;
     }
 
@@ -356,14 +356,6 @@ final class Assembly {
 
     private GroupCheckpoints.Setup checkpointSetup(
             int groupId, DataDirectory data, StateMachine state, CollectionStores stores, Journal journal) {
-        CheckpointSettings settings = config.journal().checkpoint();
-        // Group 0 is small and changes seldom, so it is saved after each change: a backup never lacks a collection.
-        CheckpointPolicy policy = new CheckpointPolicy(
-                groupId == HostedGroups.METADATA ? 1 : settings.entries(),
-                (long) settings.journalMib() << 20,
-                TimeUnit.SECONDS.toNanos(settings.intervalSeconds()),
-                TimeUnit.SECONDS.toNanos(1),
-                new CheckpointPolicy.Trailing(settings.trailingEntries(), (long) settings.trailingMib() << 20));
         return new GroupCheckpoints.Setup(
                 new GroupCheckpoints.Directories(data.checkpoints(groupId), data.collections(groupId)),
                 state,
@@ -372,7 +364,7 @@ final class Assembly {
                 journal.group(groupId),
                 Membership.ofVoters(Foundations.voters(config, groupId)),
                 new GroupCheckpoints.Settings(
-                        policy.staggered(groupId),
+                        Foundations.checkpointPolicy(config, groupId),
                         checkpointResources,
                         journal.isForRepair(),
                         clock,

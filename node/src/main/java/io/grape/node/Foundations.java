@@ -2,6 +2,7 @@ package io.grape.node;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.checkpoint.CheckpointPolicy;
 import io.grape.node.checkpoint.CheckpointResources;
 import io.grape.node.checkpoint.GroupCheckpoints;
 import io.grape.node.checkpoint.SavedMembers;
@@ -9,6 +10,7 @@ import io.grape.node.checkpoint.SendLimits;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeTiming;
+import io.grape.node.groups.HostedGroups;
 import io.grape.node.query.NodeIdentity;
 import io.grape.node.state.Activity;
 import io.grape.node.state.NodeBudget;
@@ -184,6 +186,19 @@ final class Foundations {
             raftTiming = raftTiming.withHibernationAfter(REST_AFTER_TIMEOUTS * raftTiming.electionTimeoutNs());
         }
         return raftTiming;
+    }
+
+    /** Returns when a group takes its checkpoints. */
+    static CheckpointPolicy checkpointPolicy(NodeConfig config, int groupId) {
+        CheckpointSettings settings = config.journal().checkpoint();
+        // Group 0 is small and changes seldom, so it is saved after each change: a backup never lacks a collection.
+        CheckpointPolicy policy = new CheckpointPolicy(
+                groupId == HostedGroups.METADATA ? 1 : settings.entries(),
+                (long) settings.journalMib() << 20,
+                TimeUnit.SECONDS.toNanos(settings.intervalSeconds()),
+                TimeUnit.SECONDS.toNanos(1),
+                new CheckpointPolicy.Trailing(settings.trailingEntries(), (long) settings.trailingMib() << 20));
+        return policy.staggered(groupId);
     }
 
     /** Makes the stores of all groups; a collection's points are spread over the groups, and so is its budget. */

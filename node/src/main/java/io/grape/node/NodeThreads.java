@@ -9,6 +9,7 @@ import io.grape.node.query.QueryAgent;
 import io.grape.node.state.DiskRoom;
 import io.grape.node.upkeep.ThreadTimes;
 import io.grape.raft.journal.ForceAgent;
+import io.grape.raft.journal.SyncPolicy;
 import io.grape.raft.pipeline.GroupTable;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.driver.IdleMode;
@@ -60,9 +61,6 @@ final class NodeThreads {
     private static final int GROUPS_A_REST = 64;
     private static final long LONG_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Of the pipeline while all groups rest; the driver has timers of 100 ms. */
-    private static final int LONGEST_SLEEP_MS = 50;
-
     private static final long INDEX_REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
@@ -79,13 +77,16 @@ final class NodeThreads {
     private final WakeableIdle apply;
     private final WakeableIdle query;
 
-    /** @param forcesAtOnce whether the force thread is woken for all that is written; otherwise it goes by the time */
-    NodeThreads(IdleMode mode, NodeTransport transport, boolean forcesAtOnce) {
+    NodeThreads(IdleMode mode, NodeTransport transport, SyncPolicy policy) {
+        boolean forcesAtOnce = policy == SyncPolicy.FORCE;
         this.pipeline = transport.pollerIdle(mode);
-        this.force = new WakeableIdle(mode, WakeableIdle.WOKEN_NS);
+        // A short timer costs at every park, so only those set one who have work that goes by the time.
+        this.force = new WakeableIdle(mode, policy == SyncPolicy.ASYNC ? WakeableIdle.WOKEN_NS : REST_NS);
         this.apply = new WakeableIdle(mode, WakeableIdle.WOKEN_NS);
-        this.query = new WakeableIdle(mode, WakeableIdle.WOKEN_NS);
-        force.wakes(pipeline);
+        this.query = new WakeableIdle(mode, REST_NS);
+        if (forcesAtOnce) {
+            force.wakes(pipeline);
+        }
         apply.wakes(pipeline);
         if (transport.driverIdle() != pipeline) {
             apply.wakes(transport.driverIdle());
@@ -110,9 +111,9 @@ final class NodeThreads {
         return together(agent.roleName(), List.of(agent, disk, new CompilerShare(threads)));
     }
 
-    /** Tells when the pipeline has nothing to do but to say, once a heartbeat, that the node lives. */
-    void sleepWhen(BooleanSupplier allRest, int heartbeatMs) {
-        pipeline.sleepsFor(TimeUnit.MILLISECONDS.toNanos(Math.min(heartbeatMs, LONGEST_SLEEP_MS)), allRest);
+    /** Tells when the pipeline has nothing to do but to say, so often, that the node lives. */
+    void sleepWhen(BooleanSupplier allRest, long sleepNs) {
+        pipeline.sleepsFor(sleepNs, allRest);
     }
 
     /** Tells when the pipeline has made work for the force thread. */

@@ -26,6 +26,7 @@ class AddressBookTest {
 
     private final List<Sent> sent = new ArrayList<>();
     private final int[] leaders = {1, 1};
+    private long leaderChanges;
 
     private ClusterNodes nodesOf(int nodeId, int... known) {
         List<MemberConfig> members = new ArrayList<>();
@@ -50,7 +51,7 @@ class AddressBookTest {
     }
 
     private AddressBook bookOf(int nodeId, ClusterNodes nodes) {
-        return new AddressBook(nodeId, nodes, List.of(() -> leaders[0], () -> leaders[1]), 0);
+        return new AddressBook(nodeId, nodes, List.of(() -> leaders[0], () -> leaders[1]), () -> leaderChanges, 0);
     }
 
     private boolean send(int to, org.agrona.DirectBuffer message, int offset, int length) {
@@ -69,6 +70,7 @@ class AddressBookTest {
                 .as("node 1 leads, and is known")
                 .isZero();
         leaders[1] = 3;
+        leaderChanges++;
         assertThat(asks.ask(this::send, 2 * SECOND_NS)).isOne();
         assertThat(asks.ask(this::send, 2 * SECOND_NS + 1)).as("at once again").isZero();
         Sent question = sent.removeFirst();
@@ -97,5 +99,14 @@ class AddressBookTest {
         Map<Integer, String> told = Map.of(1, "elsewhere:1", 4, "elsewhere:4", 2, "no port", 3, "", -3, "localhost:1");
         assertThat(nodes.learn(told)).isFalse();
         assertThat(nodes.peers()).containsExactly(Peer.of(1, "localhost:9001"));
+    }
+
+    @Test
+    void aQuestionThatIsNotAnsweredIsAskedAgainThoughNoLeaderHasChanged() {
+        AddressBook asks = bookOf(4, nodesOf(4, 1));
+        leaders[1] = 3;
+
+        assertThat(asks.ask(this::send, SECOND_NS)).isOne();
+        assertThat(asks.ask(this::send, 2 * SECOND_NS)).isOne();
     }
 }

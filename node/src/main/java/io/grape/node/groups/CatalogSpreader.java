@@ -29,6 +29,9 @@ public final class CatalogSpreader implements InboundDuty {
     /** Before groups that knew all are asked again: one may have been founded since. */
     private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** More groups are asked less often, in proportion. */
+    private static final int GROUPS_AN_ASKING = 256;
+
     private final HostedGroup metadata;
     private final ClusterState cluster;
     private final HostedGroup[] data;
@@ -71,7 +74,8 @@ public final class CatalogSpreader implements InboundDuty {
             work += form(nowNs);
         }
         long revision = metadata.state().catalogRevision();
-        return revision == knownRevision && nowNs - knownNs < ASK_NS ? work : work + spread(revision, nowNs);
+        long restNs = ASK_NS * Math.ceilDiv(data.length, GROUPS_AN_ASKING);
+        return revision == knownRevision && nowNs - knownNs < restNs ? work : work + spread(revision, nowNs);
     }
 
     @HotPath

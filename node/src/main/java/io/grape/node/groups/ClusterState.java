@@ -102,6 +102,7 @@ public final class ClusterState implements GroupCommands {
     public List<Integer> nodes() {
         return router.table().groups().stream()
                 .filter(group -> group.groupId() == HostedGroups.METADATA)
+                .limit(1)
                 .flatMap(group -> group.members().stream())
                 .sorted()
                 .toList();

@@ -44,6 +44,9 @@ public final class ReplicaKeeper implements Agent {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** As long as every group stands where it should, and nobody wants it elsewhere. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
+    /** More groups are looked at less often then, in proportion. */
+    private static final int GROUPS_A_REST = 256;
+
     /** Before a report whose effect is not seen is made again. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -101,7 +104,8 @@ public final class ReplicaKeeper implements Agent {
         }
         nextNs = nowNs + INTERVAL_NS;
         ReplicaView view = cluster.replicas();
-        boolean rests = areAllSettled && nowNs - restedNs < REST_NS && view.equals(preferredBy);
+        long restNs = REST_NS * Math.ceilDiv(groups.length, GROUPS_A_REST);
+        boolean rests = areAllSettled && nowNs - restedNs < restNs && view.equals(preferredBy);
         return rests ? 0 : look(view, nowNs);
     }
 

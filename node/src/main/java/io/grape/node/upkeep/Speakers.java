@@ -5,10 +5,36 @@ import io.grape.node.groups.HostedGroups;
 import io.grape.shards.ShardGroup;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
-/** The nodes that this one should hear: those that lead groups of which it has a replica, and the members of those that it leads. */
-record Speakers(HostedGroups groups, int nodeId) {
+/** The nodes that this one should hear: those that lead groups of which it has a replica, and the members of those that it leads. Thread: the pipeline's. */
+final class Speakers {
+    private final HostedGroups groups;
+    private final LongSupplier leaderChanges;
+    private final int nodeId;
+    private Set<Integer> known = Set.of();
+    private long knownChanges = -1;
+    private long knownEpoch;
+
+    /** @param leaderChanges grows when a group has another leader */
+    Speakers(HostedGroups groups, LongSupplier leaderChanges, int nodeId) {
+        this.groups = groups;
+        this.leaderChanges = leaderChanges;
+        this.nodeId = nodeId;
+    }
+
     Set<Integer> now() {
+        long changes = leaderChanges.getAsLong();
+        long epoch = groups.router().table().epoch();
+        if (changes != knownChanges || epoch != knownEpoch) {
+            known = find();
+            knownChanges = changes;
+            knownEpoch = epoch;
+        }
+        return known;
+    }
+
+    private Set<Integer> find() {
         Set<Integer> speakers = new HashSet<>();
         for (HostedGroup group : groups.all()) {
             if (!group.status().isLeader()) {

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +42,14 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
      * What is watched.
      *
      * @param groups   of this node
+     * @param leaderChanges grows when one of them has another leader
      * @param digests  of its data groups
      * @param requests of clients
      * @param threads  of the node by their roles; null for one that does not run yet
      */
     public record Watched(
             HostedGroups groups,
+            LongSupplier leaderChanges,
             List<GroupDigests> digests,
             RequestMetrics requests,
             Function<String, @Nullable Thread> threads) {}
@@ -80,7 +83,7 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
                 usual.maxStepNs());
         Upkeep upkeep = new Upkeep(
                 groups.router(),
-                new PeerWatch(new Speakers(groups, config.nodeId())::now, detector, nowNs),
+                new PeerWatch(new Speakers(groups, watched.leaderChanges(), config.nodeId())::now, detector, nowNs),
                 watched.digests(),
                 new ClusterLoads(
                         config.nodeId(),

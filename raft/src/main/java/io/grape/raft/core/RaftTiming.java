@@ -34,6 +34,7 @@ public record RaftTiming(
     public static final int LONGEST_LEASE_PERCENT = 90;
 
     private static final int KNOCKS_A_HEARTBEAT = 5;
+    private static final int SIGNS_OF_LIFE_A_TIMEOUT = 4;
 
     /** One second, 100 ms, 20 ms, four round trips, no leases: chosen for a local network under a loaded scheduler. */
     public static final RaftTiming DEFAULT = new RaftTiming(1_000_000_000L, 100_000_000L, 20_000_000L, 4);
@@ -137,6 +138,11 @@ public record RaftTiming(
     /** Returns the part of a delay that a replica of this priority waits: all of it at 0, none at 100. */
     long delayByPriorityNs(long longestNs) {
         return longestNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
+    }
+
+    /** Returns how often a node says that it lives for groups that rest: a quarter of the election timeout, within one and two heartbeats. Nanoseconds. */
+    public long livenessIntervalNs() {
+        return Math.clamp(electionTimeoutNs / SIGNS_OF_LIFE_A_TIMEOUT, heartbeatIntervalNs, 2 * heartbeatIntervalNs);
     }
 
     /** Returns how often a leader's node is sent something while it is silent for longer than usual, nanoseconds. */

@@ -35,9 +35,12 @@ public final class ConsensusAgent implements Agent {
 
     /**
      * What two turns are further apart is a pause: an idle agent looks around far more often. Up to here it counts, or a node whose every turn
-     * is late would never miss a leader. Twice that while all groups rest, and the agent with them.
+     * is late would never miss a leader. While all groups rest, the agent sleeps besides.
      */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The streams under it have timers of that length. */
+    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Handover handover = new Handover();
     private final LeaderPlacement placement;
@@ -57,6 +60,7 @@ public final class ConsensusAgent implements Agent {
     private final TickWheel wheel;
     private final SlotSet due;
     private final SlotSet dirty;
+    private final long sleepNs;
     private final EventPoller.Handler<InboundSlot> onEvent = this::onEvent;
 
     private long nowNs;
@@ -114,6 +118,7 @@ public final class ConsensusAgent implements Agent {
         this.placement = new LeaderPlacement(groups, clock.nanoTime());
         this.due = new SlotSet(groups.count());
         this.dirty = new SlotSet(groups.count());
+        this.sleepNs = Math.min(groups.at(0).group.config().timing().livenessIntervalNs(), LONGEST_SLEEP_NS);
         this.nowNs = clock.nanoTime();
         for (int slot = 0; slot < groups.count(); slot++) {
             wheel.schedule(slot, groups.at(slot).group.nextDueNs());
@@ -153,10 +158,15 @@ public final class ConsensusAgent implements Agent {
         }
     }
 
-    /** Returns whether no group has anything due: then a turn for each heartbeat is enough. Thread: the pipeline's. */
+    /** Returns whether no group has anything due: then a turn every {@link #sleepNs} is enough. Thread: the pipeline's. */
     @HotPath
     public boolean allRest() {
         return wheel.isEmpty();
+    }
+
+    /** Returns the nanoseconds that may pass between two turns while {@linkplain #allRest all rest}. */
+    public long sleepNs() {
+        return sleepNs;
     }
 
     /** Returns the pipeline's counters. */
@@ -199,7 +209,7 @@ public final class ConsensusAgent implements Agent {
     private void lookAtClock() {
         long beforeNs = nowNs;
         nowNs = clock.nanoTime();
-        long pausedNs = nowNs - beforeNs - (allRest() ? 2 * PAUSE_NS : PAUSE_NS);
+        long pausedNs = nowNs - beforeNs - PAUSE_NS - (allRest() ? sleepNs : 0);
         if (pausedNs > 0) {
             for (int slot = 0; slot < groups.count(); slot++) {
                 groups.at(slot).group.onPaused(pausedNs);

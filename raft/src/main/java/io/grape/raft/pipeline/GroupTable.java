@@ -22,6 +22,7 @@ public final class GroupTable {
     private final ReadySlots ready;
     private final ReadySlots visited;
     private final Sequence publications = new Sequence(0);
+    private long leaderChanges;
 
     private GroupTable(GroupSlot[] slots, Int2IntHashMap slotByGroupId) {
         this.slots = slots;
@@ -125,9 +126,18 @@ public final class GroupTable {
         return publications.get();
     }
 
+    /** Returns how often a {@link GroupStatus} has named another leader: while that stays, nobody need look at them all. Thread: the pipeline's. */
+    @HotPath
+    public long leaderChanges() {
+        return leaderChanges;
+    }
+
     /** Publishes how far a group is, and tells the apply agent if there is more for it. */
     @HotPath
     void publish(int slot) {
+        if (slots[slot].leaderNodeId() != slots[slot].status().leaderNodeId()) {
+            leaderChanges++;
+        }
         if (slots[slot].publish()) {
             ready.add(slot);
             publications.set(publications.get() + 1);

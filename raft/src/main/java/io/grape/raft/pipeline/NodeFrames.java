@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the heartbeats of all groups as one frame a peer and the answers to a peer's frame as one frame; and, while groups
- * rest, says once an interval that this node lives.
+ * rest, says once an {@linkplain RaftTiming#livenessIntervalNs interval} that this node lives.
  *
  * <p>A node that says so itself gives no empty answers, and says it up to half an interval early when a peer has woken it anyway: nodes that rest
  * fall into step, and wake once for all their frames.
@@ -45,7 +45,7 @@ final class NodeFrames {
         RaftConfig first = groups.at(0).group.config();
         this.publisher = new BeatPublisher(groups.nodeId(), first.incarnation(), first.diskId());
         this.counters = counters;
-        this.liveness = new NodeLiveness(timing.electionTimeoutNs(), timing.heartbeatIntervalNs());
+        this.liveness = new NodeLiveness(timing.electionTimeoutNs(), timing.livenessIntervalNs());
         this.leaders = new LeaderWatch(timing, sender);
         this.restsAsLeader = new boolean[groups.count()];
         this.sink = (nodeId, frame, offset, length) -> {

@@ -76,7 +76,7 @@ final class SimReplica {
 
     private static NodeLiveness livenessOf(RaftConfig config) {
         return new NodeLiveness(
-                config.timing().electionTimeoutNs(), config.timing().heartbeatIntervalNs());
+                config.timing().electionTimeoutNs(), config.timing().livenessIntervalNs());
     }
 
     /** Runs one batch: the input, then the end of the batch, then whatever may leave at once. */

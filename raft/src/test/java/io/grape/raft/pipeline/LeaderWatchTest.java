@@ -131,4 +131,32 @@ class LeaderWatchTest {
                     .isEqualTo(100);
         }
     }
+
+    @Test
+    void nobodyKnocksAtANodeThatSpeaksEverySecondHeartbeatWhileAllRest() throws Exception {
+        RaftTiming timing = new RaftTiming(400 * MS, 50 * MS, 10 * MS, 4).withHibernationAfter(100 * MS);
+        try (GroupCluster cluster = settled(64, timing, false)) {
+            cluster.run(2_000);
+            long frames = cluster.frames();
+
+            cluster.run(1_000);
+
+            assertThat(cluster.frames() - frames).as("ten on each of six links").isEqualTo(60);
+        }
+    }
+
+    @Test
+    void changesOfLeadersAreCountedAndWritesAreNot() throws Exception {
+        try (GroupCluster cluster = settled(1, GroupNode.TIMING, false)) {
+            GroupTable follower = cluster.node((leader(cluster).nodeId + 1) % 3).groups;
+            long before = follower.leaderChanges();
+
+            write(cluster, 20);
+            assertThat(follower.leaderChanges()).isEqualTo(before);
+
+            cluster.kill(leader(cluster).nodeId);
+            cluster.run(1_000);
+            assertThat(follower.leaderChanges()).isGreaterThan(before);
+        }
+    }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManyGroupsScenario {
     private static final long MS = GroupCluster.MS;
     private static final RaftTiming RESTING = GroupNode.TIMING.withHibernationAfter(100 * MS);
-    private static final int HEARTBEATS_PER_SECOND = 25;
+    private static final int SIGNS_OF_LIFE_PER_SECOND = 20;
 
     @TempDir
     Path directory;
@@ -91,7 +91,7 @@ class ManyGroupsScenario {
         // One frame on every link: a node that leads no group answers, the others speak anyway.
         assertThat(cluster.frames() - frames)
                 .as("frames in an idle second")
-                .isBetween(HEARTBEATS_PER_SECOND * 2L, (long) links * (HEARTBEATS_PER_SECOND + 1));
+                .isBetween(SIGNS_OF_LIFE_PER_SECOND * 2L, (long) links * (SIGNS_OF_LIFE_PER_SECOND + 1));
         assertThat(visits(cluster) - visits).as("groups looked at").isZero();
         assertThat(cluster.living()).allMatch(node -> node.consensus.allRest());
         assertResting(cluster);
