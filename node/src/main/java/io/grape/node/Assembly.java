@@ -185,10 +185,7 @@ final class Assembly {
         HostedGroups groups = hosted(parts, table);
         SessionManager sessions = new SessionManager(
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
-        UpkeepParts upkeep = UpkeepParts.of(
-                config,
-                new UpkeepParts.Watched(groups, table::leaderChanges, digests, instruments.requests(), threads::get),
-                clock);
+        UpkeepParts upkeep = UpkeepParts.of(config, watched(groups, table), clock);
         RequestScope scope = scope(journal, parts, upkeep.upkeep());
         ReplicaParts replicas = ReplicaParts.of(config, parts, groups, clusterState(parts.getFirst()), inbound, clock);
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
@@ -221,6 +218,10 @@ final class Assembly {
                 ingressMetrics(registry, sessions, ingress, transport),
                 new RoutedShards(groups, clusterState(parts.getFirst()), upkeep.upkeep())));
         return consensus.status();
+    }
+
+    private UpkeepParts.Watched watched(HostedGroups groups, GroupTable table) {
+        return new UpkeepParts.Watched(groups, table::leaderChanges, digests, instruments.requests(), threads::get);
     }
 
     private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
