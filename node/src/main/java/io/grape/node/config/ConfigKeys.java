@@ -95,7 +95,7 @@ public final class ConfigKeys {
                     "raft",
                     "heartbeat-ms",
                     "ms",
-                    "A leader speaks at least so often",
+                    "A leader speaks at least so often; for groups that rest, at least half as often",
                     config -> config.timing().heartbeatMs()),
             new ConfigKey(
                     "raft",
