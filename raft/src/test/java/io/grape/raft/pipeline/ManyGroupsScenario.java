@@ -91,7 +91,7 @@ class ManyGroupsScenario {
         // One frame on every link: a node that leads no group answers, the others speak anyway.
         assertThat(cluster.frames() - frames)
                 .as("frames in an idle second")
-                .isBetween(SIGNS_OF_LIFE_PER_SECOND * 2L, (long) links * (SIGNS_OF_LIFE_PER_SECOND + 1));
+                .isBetween(SIGNS_OF_LIFE_PER_SECOND * 4L, (long) links * (SIGNS_OF_LIFE_PER_SECOND + 1));
         assertThat(visits(cluster) - visits).as("groups looked at").isZero();
         assertThat(cluster.living()).allMatch(node -> node.consensus.allRest());
         assertResting(cluster);

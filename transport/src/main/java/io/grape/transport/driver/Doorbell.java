@@ -20,7 +20,7 @@ import org.agrona.CloseHelper;
  * <p>Any thread rings, also an interrupted one; the thread that selects answers. At most one byte is on its way. Allocates nothing.
  */
 final class Doorbell implements AutoCloseable {
-    /** As many as a node has threads that ring. */
+    /** One each for a node's threads that force, apply and search. */
     private static final int WIRES = 3;
 
     private final Selector selector;

@@ -27,7 +27,7 @@ public final class WakeableIdle implements IdleStrategy {
     /** Longest park of a thread that nobody wakes: as {@link IdleMode#BACKOFF}. */
     public static final long ALONE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Longest park of a thread whose work always comes with a wake: what is due by time is seen so often. */
+    /** Longest park of a thread that is woken for its work but also has some that is due by time, which is seen so often. */
     public static final long WOKEN_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Turns with work within a {@link #WINDOW_NS} from which a thread is not at rest: some 500 a second. */
