@@ -7,6 +7,8 @@ import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.shards.ShardTable;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
@@ -32,6 +34,8 @@ public final class PointBatch {
     public static final long ABSENT_VERSION = StoredPoint.ABSENT;
 
     private static final int INITIAL_POINTS = 64;
+    private static final VarHandle FLOATS =
+            MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final int dimension;
     private int size;
@@ -115,8 +119,10 @@ public final class PointBatch {
         }
         ensureCapacity();
         int offset = size * dimension * Float.BYTES;
+        // Past the buffer, which would check its bounds for each component.
+        byte[] bytes = vectors.byteArray();
         for (int i = 0; i < dimension; i++) {
-            vectors.putFloat(offset + i * Float.BYTES, vector[i], ByteOrder.LITTLE_ENDIAN);
+            FLOATS.set(bytes, offset + i * Float.BYTES, vector[i]);
         }
         idsMost[size] = idMost;
         idsLeast[size] = idLeast;

@@ -59,6 +59,7 @@ public final class PointStore implements AutoCloseable {
     private final StoreRows rowVectors;
     private final IdMapOpener idMapOpener;
     private final IdMapLoading ids;
+    private final VectorCheck check = new VectorCheck();
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
     private final RowEntry before = new RowEntry();
@@ -149,7 +150,7 @@ public final class PointStore implements AutoCloseable {
             int payloadLength) {
         requireOpen();
         int ahead = rows.nextAhead();
-        float inverseNorm = VectorCheck.inverseNorm(vectors, offset, shape);
+        float inverseNorm = check.inverseNorm(vectors, offset, shape);
         PointStoreConfig.requirePayload(payloadLength);
         IdMap idMap = ids.map();
         housekeeping(idMap);

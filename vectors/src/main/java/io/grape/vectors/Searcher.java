@@ -41,6 +41,7 @@ public final class Searcher implements AutoCloseable {
 
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+    private final VectorCheck check = new VectorCheck();
     private final PointStore store;
     private final VectorShape shape;
     private final ReaderPins.Pin pin;
@@ -203,7 +204,7 @@ public final class Searcher implements AutoCloseable {
     /** Copies the query off-heap; under cosine it is scaled to length 1 here, and the rows by their stored norm. */
     @HotPath
     private void prepareQuery(DirectBuffer vector, int offset) {
-        double squaredNorm = VectorCheck.squaredNorm(vector, offset, shape.dimension());
+        double squaredNorm = check.squaredNorm(vector, offset, shape.dimension());
         VectorCheck.Verdict verdict = VectorCheck.verdict(squaredNorm, shape.metric());
         if (verdict != VectorCheck.Verdict.OK) {
             refuseVector(verdict);

@@ -114,11 +114,12 @@ class PointStoreTest {
 
     @Test
     void checkTellsWhatIsWrongWithAVector() {
-        assertThat(VectorCheck.check(buffer(1, 2), 0, 2, Metric.COSINE)).isEqualTo(VectorCheck.Verdict.OK);
-        assertThat(VectorCheck.check(buffer(0, 0), 0, 2, Metric.DOT)).isEqualTo(VectorCheck.Verdict.OK);
-        assertThat(VectorCheck.check(buffer(0, 0), 0, 2, Metric.COSINE)).isEqualTo(VectorCheck.Verdict.ZERO_VECTOR);
-        assertThat(VectorCheck.check(buffer(1, Float.NaN), 0, 2, Metric.DOT)).isEqualTo(VectorCheck.Verdict.NOT_FINITE);
-        assertThat(VectorCheck.check(buffer(Float.NaN, 1, 2), Float.BYTES, 2, Metric.DOT))
+        VectorCheck check = new VectorCheck();
+        assertThat(check.check(buffer(1, 2), 0, 2, Metric.COSINE)).isEqualTo(VectorCheck.Verdict.OK);
+        assertThat(check.check(buffer(0, 0), 0, 2, Metric.DOT)).isEqualTo(VectorCheck.Verdict.OK);
+        assertThat(check.check(buffer(0, 0), 0, 2, Metric.COSINE)).isEqualTo(VectorCheck.Verdict.ZERO_VECTOR);
+        assertThat(check.check(buffer(1, Float.NaN), 0, 2, Metric.DOT)).isEqualTo(VectorCheck.Verdict.NOT_FINITE);
+        assertThat(check.check(buffer(Float.NaN, 1, 2), Float.BYTES, 2, Metric.DOT))
                 .isEqualTo(VectorCheck.Verdict.OK);
     }
 

@@ -33,6 +33,7 @@ final class WriteCheck {
 
     private final NodeLimits limits;
     private final long maxInFlightBytes;
+    private final VectorCheck vectorCheck = new VectorCheck();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UpsertView upsert = new UpsertView();
     private final DeleteDecoder delete = new DeleteDecoder();
@@ -108,7 +109,7 @@ final class WriteCheck {
             if (upsert.payloadLength(i) > limits.maxPayloadLength()) {
                 return ErrorCode.PAYLOAD_TOO_LARGE;
             }
-            VectorCheck.Verdict verdict = VectorCheck.check(
+            VectorCheck.Verdict verdict = vectorCheck.check(
                     message, upsert.vectorOffset(i), collection.dimension(), Shapes.metric(collection.metric()));
             if (verdict != VectorCheck.Verdict.OK) {
                 return Shapes.refusal(verdict);

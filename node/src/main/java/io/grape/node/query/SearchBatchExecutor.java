@@ -28,6 +28,7 @@ final class SearchBatchExecutor {
     private final StoreReaders<StoreSearcher> searchers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer found = new ExpandableDirectByteBuffer(4096);
+    private final VectorCheck vectorCheck = new VectorCheck();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final SearchBatchDecoder request = new SearchBatchDecoder();
@@ -103,7 +104,7 @@ final class SearchBatchExecutor {
             return ErrorCode.BATCH_TOO_LARGE;
         }
         for (int i = 0; i < queries; i++) {
-            VectorCheck.Verdict verdict = VectorCheck.check(
+            VectorCheck.Verdict verdict = vectorCheck.check(
                     message, vectors + i * rowBytes, collection.dimension(), Shapes.metric(collection.metric()));
             if (verdict != VectorCheck.Verdict.OK) {
                 return Shapes.refusal(verdict);

@@ -29,6 +29,7 @@ final class SearchExecutor {
     private final ReplyPublisher replies;
     private final StoreReaders<StoreSearcher> searchers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
+    private final VectorCheck vectorCheck = new VectorCheck();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final SearchDecoder request = new SearchDecoder();
@@ -108,7 +109,7 @@ final class SearchExecutor {
             return ErrorCode.DIMENSION_MISMATCH;
         }
         VectorCheck.Verdict verdict =
-                VectorCheck.check(message, vectorOffset, collection.dimension(), Shapes.metric(collection.metric()));
+                vectorCheck.check(message, vectorOffset, collection.dimension(), Shapes.metric(collection.metric()));
         return Shapes.refusal(verdict);
     }
 

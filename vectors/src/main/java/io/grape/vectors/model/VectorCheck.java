@@ -1,12 +1,14 @@
 package io.grape.vectors.model;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
  * Decides, before anything is logged or applied, whether a vector can be stored or searched for.
  *
- * <p>Allocates nothing; any thread. Replicas reach the same verdict, because it depends on the bytes alone.
+ * <p>Allocates nothing after construction; one thread an instance. Replicas reach the same verdict, because it depends on the bytes alone.
  */
 public final class VectorCheck {
     /**
@@ -18,7 +20,16 @@ public final class VectorCheck {
     /** Smallest squared norm under cosine: shorter vectors have no usable direction in float32. */
     public static final double MIN_SQUARED_NORM = 1e-60;
 
-    private VectorCheck() {}
+    private static final VarHandle FLOATS =
+            MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** Of one component for each of the four sums. */
+    private static final int STEP_BYTES = 4 * Float.BYTES;
+
+    private static final int PIECE_BYTES = 64 * STEP_BYTES;
+
+    /** A buffer checks its bounds for each component, which takes longer than to copy them all and sum them up here. */
+    private final byte[] piece = new byte[PIECE_BYTES];
 
     /** What a check found. */
     public enum Verdict {
@@ -37,7 +48,7 @@ public final class VectorCheck {
      * @param offset first byte of the vector
      */
     @HotPath
-    public static Verdict check(DirectBuffer buffer, int offset, int dimension, Metric metric) {
+    public Verdict check(DirectBuffer buffer, int offset, int dimension, Metric metric) {
         return verdict(squaredNorm(buffer, offset, dimension), metric);
     }
 
@@ -46,27 +57,32 @@ public final class VectorCheck {
      * Not finite when a component is not.
      */
     @HotPath
-    public static double squaredNorm(DirectBuffer buffer, int offset, int dimension) {
+    public double squaredNorm(DirectBuffer buffer, int offset, int dimension) {
         double sum0 = 0;
         double sum1 = 0;
         double sum2 = 0;
         double sum3 = 0;
-        int i = 0;
-        for (; i + 4 <= dimension; i += 4) {
-            sum0 += square(buffer, offset, i);
-            sum1 += square(buffer, offset, i + 1);
-            sum2 += square(buffer, offset, i + 2);
-            sum3 += square(buffer, offset, i + 3);
-        }
-        for (; i < dimension; i++) {
-            sum0 += square(buffer, offset, i);
+        int bytes = dimension * Float.BYTES;
+        for (int done = 0; done < bytes; done += PIECE_BYTES) {
+            int length = Math.min(PIECE_BYTES, bytes - done);
+            buffer.getBytes(offset + done, piece, 0, length);
+            int whole = length & -STEP_BYTES;
+            for (int at = 0; at < whole; at += STEP_BYTES) {
+                sum0 += square(at);
+                sum1 += square(at + Float.BYTES);
+                sum2 += square(at + 2 * Float.BYTES);
+                sum3 += square(at + 3 * Float.BYTES);
+            }
+            for (int at = whole; at < length; at += Float.BYTES) {
+                sum0 += square(at);
+            }
         }
         return (sum0 + sum1) + (sum2 + sum3);
     }
 
     @HotPath
-    private static double square(DirectBuffer buffer, int offset, int i) {
-        double component = buffer.getFloat(offset + (i << 2), ByteOrder.LITTLE_ENDIAN);
+    private double square(int at) {
+        double component = (float) FLOATS.get(piece, at);
         return component * component;
     }
 
@@ -75,7 +91,7 @@ public final class VectorCheck {
      *
      * @throws VectorsException INVALID_VECTOR
      */
-    public static float inverseNorm(DirectBuffer buffer, int offset, VectorShape shape) {
+    public float inverseNorm(DirectBuffer buffer, int offset, VectorShape shape) {
         double squaredNorm = squaredNorm(buffer, offset, shape.dimension());
         Verdict verdict = verdict(squaredNorm, shape.metric());
         if (verdict != Verdict.OK) {

@@ -1,0 +1,48 @@
+package io.grape.vectors.model;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Vectors are summed up in pieces, and one check is used for vectors of any length. */
+class VectorCheckProperty {
+    private final VectorCheck check = new VectorCheck();
+
+    /** Replicas store the reciprocal of it, so the order of the additions is part of the format. */
+    @Property(tries = 300)
+    void aNormIsFourSumsInIndexOrderToTheLastBit(
+            @ForAll @IntRange(min = 1, max = 1_100) int dimension,
+            @ForAll @IntRange(max = 9) int offset,
+            @ForAll boolean isDirect,
+            @ForAll long seed) {
+        int bytes = offset + dimension * Float.BYTES;
+        UnsafeBuffer vector =
+                new UnsafeBuffer(isDirect ? ByteBuffer.allocateDirect(bytes) : ByteBuffer.allocate(bytes));
+        Random random = new Random(seed);
+        double[] sums = new double[4];
+        for (int i = 0; i < dimension; i++) {
+            float component = (float) random.nextGaussian();
+            vector.putFloat(offset + i * Float.BYTES, component, LITTLE_ENDIAN);
+            sums[i < dimension / 4 * 4 ? i % 4 : 0] += (double) component * component;
+        }
+
+        assertThat(check.squaredNorm(vector, offset, dimension)).isEqualTo((sums[0] + sums[1]) + (sums[2] + sums[3]));
+    }
+
+    @Property(tries = 300)
+    void aNanIsFoundWhereverItIsAndSpoilsNoOtherVector(
+            @ForAll @IntRange(min = 2, max = 1_100) int dimension, @ForAll long seed) {
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[dimension * Float.BYTES]);
+        int place = new Random(seed).nextInt(1, dimension);
+        vector.putFloat(place * Float.BYTES, Float.NaN, LITTLE_ENDIAN);
+
+        assertThat(check.check(vector, 0, dimension, Metric.DOT)).isEqualTo(VectorCheck.Verdict.NOT_FINITE);
+        assertThat(check.check(vector, 0, place, Metric.DOT)).isEqualTo(VectorCheck.Verdict.OK);
+    }
+}
