@@ -11,7 +11,9 @@ import org.agrona.concurrent.NanoClock;
 
 /** The polling thread's work: replies in, submissions taken over, sessions advanced, requests out, deadlines looked at. */
 final class ClientAgent implements Agent {
-    private static final int FRAGMENT_LIMIT = 64;
+    /** The replies to all that may be in flight. With fewer in a turn the writes that follow them leave as few, and every node forces for those. */
+    private static final int FRAGMENT_LIMIT = WriteWindow.LENGTH;
+
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long QUIET_AFTER_NS = TimeUnit.SECONDS.toNanos(1);
 

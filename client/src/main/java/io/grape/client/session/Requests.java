@@ -59,7 +59,7 @@ final class Requests implements Sessions.Listener {
         slot.state = RequestSlot.State.READY;
         slot.actionNs = startNs;
         slot.isUncertain = false;
-        slot.inFlight = true;
+        pool.began(slot);
         if (slot.isWrite) {
             RequestFields.clientId(slot.buffer, config.clientId());
             if (slot.sequence == 0 || window.reserve(slot)) {
@@ -138,8 +138,7 @@ final class Requests implements Sessions.Listener {
 
     private int sendReads() {
         int work = 0;
-        for (int i = 0; i < pool.size(); i++) {
-            RequestSlot slot = pool.at(i);
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
             if (slot.state == RequestSlot.State.READY && !slot.isWrite && isDue(slot)) {
                 work += slot.isCancelled() ? cancel(slot) : trySend(slot);
             }
@@ -331,9 +330,8 @@ final class Requests implements Sessions.Listener {
 
     @Override
     public void onSessionOpened(NodeSession session) {
-        for (int i = 0; i < pool.size(); i++) {
-            RequestSlot slot = pool.at(i);
-            if (slot.inFlight && slot.state == RequestSlot.State.SENT && session.equals(slot.session)) {
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
+            if (slot.state == RequestSlot.State.SENT && session.equals(slot.session)) {
                 resend(slot, slot.sentNs, true);
             }
         }
@@ -345,10 +343,8 @@ final class Requests implements Sessions.Listener {
         if (leader == null) {
             return;
         }
-        for (int i = 0; i < pool.size(); i++) {
-            RequestSlot slot = pool.at(i);
-            if (slot.inFlight
-                    && slot.groupId == groupId
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
+            if (slot.groupId == groupId
                     && slot.target == RequestSlot.LEADER
                     && slot.state == RequestSlot.State.SENT
                     && !leader.equals(slot.session)) {
@@ -360,11 +356,8 @@ final class Requests implements Sessions.Listener {
     /** Looks at deadlines and at attempts without an answer; every millisecond or so. */
     void tick(long cycleNs) {
         nowNs = cycleNs;
-        for (int i = 0; i < pool.size(); i++) {
-            RequestSlot slot = pool.at(i);
-            if (slot.inFlight) {
-                tick(slot);
-            }
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
+            tick(slot);
         }
     }
 
@@ -420,7 +413,7 @@ final class Requests implements Sessions.Listener {
 
     /** Gives the slot back before its handler is called, so that the handler may begin the next request. */
     void release(RequestSlot slot) {
-        slot.inFlight = false;
+        pool.ended(slot);
         slot.correlationId = 0;
         slot.session = null;
         pool.release(slot);
