@@ -207,6 +207,7 @@ final class Assembly {
                 JournalMaintenance.of(journal, table),
                 instruments.counters(journal, registry, transport, clock));
         List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, consensus));
+        pipeline.add(waiting.applyAlarm(table, ingress::reads, clock));
         pipeline.add(new AfterWrites(followers, journal::writtenPosition, clock));
         pipeline.add(GroupParts.compaction(parts, clock));
         pipeline.addAll(replicas.agents(consensus, link));
@@ -227,7 +228,6 @@ final class Assembly {
     private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
         NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, config.syncPolicy());
         waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
-        waiting.appliesOf(consensus.groups());
         waiting.sleepWhen(consensus::allRest, consensus.sleepNs());
         return waiting;
     }

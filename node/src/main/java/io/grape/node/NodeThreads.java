@@ -24,11 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +84,7 @@ final class NodeThreads {
         this.pipeline = transport.pollerIdle(mode);
         // A short timer costs at every park, so only those set one who have work that goes by the time.
         this.force = new WakeableIdle(mode, policy == SyncPolicy.ASYNC ? WakeableIdle.WOKEN_NS : REST_NS);
-        this.apply = new WakeableIdle(mode, WakeableIdle.WOKEN_NS);
+        this.apply = new WakeableIdle(mode, REST_NS);
         this.query = new WakeableIdle(mode, REST_NS);
         if (forcesAtOnce) {
             force.wakes(pipeline);
@@ -121,16 +123,13 @@ final class NodeThreads {
         pipeline.wakes(force, hasWork);
     }
 
-    /** The pipeline has made work for the apply thread when any group has something new to apply. */
-    void appliesOf(GroupTable groups) {
+    /** Returns what tells when the pipeline has made work for the apply thread; it is to have its turns behind the consensus agent. */
+    Agent applyAlarm(GroupTable groups, LongSupplier reads, NanoClock clock) {
         // Of many groups, what is not urgent comes round in seconds anyway.
         apply.restsFor(restWith(groups.count(), REST_NS));
-        long[] seen = new long[1];
-        pipeline.wakes(apply, () -> {
-            long before = seen[0];
-            seen[0] = groups.publications();
-            return before != seen[0];
-        });
+        ApplyAlarm alarm = new ApplyAlarm(groups::publications, groups::ledPublications, reads, clock);
+        pipeline.wakes(apply, alarm::hasRung);
+        return alarm;
     }
 
     /** Tells when the pipeline has made work for the query thread. */

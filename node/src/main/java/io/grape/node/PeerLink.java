@@ -56,6 +56,12 @@ final class PeerLink implements PeerSender, Agent {
 
     @Override
     @HotPath
+    public void flush() {
+        transport.doSendWork();
+    }
+
+    @Override
+    @HotPath
     public long refusals(int nodeId) {
         return transport.refusals(nodeId);
     }

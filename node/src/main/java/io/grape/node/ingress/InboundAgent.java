@@ -182,6 +182,12 @@ public final class InboundAgent implements Agent {
         return gate.lookups();
     }
 
+    /** Returns how often clients have asked to read points, collections or changes here. This agent's thread. */
+    @HotPath
+    public long reads() {
+        return gate.reads();
+    }
+
     /** Returns frames of sessions that are not open here. Any thread. */
     public long unknownSessions() {
         return gate.unknownSessions();

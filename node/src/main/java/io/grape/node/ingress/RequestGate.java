@@ -78,6 +78,7 @@ final class RequestGate {
     private final Lookups lookups = new Lookups();
     private volatile long unknownSessions;
     private long unknownRequests;
+    private long reads;
 
     /**
      * Who takes what operators ask for.
@@ -240,11 +241,12 @@ final class RequestGate {
             case CountDecoder.TEMPLATE_ID, ScrollDecoder.TEMPLATE_ID, SearchBatchDecoder.TEMPLATE_ID ->
                 readCollection(group, templateId, message, offset, length);
             case ReadChangesDecoder.TEMPLATE_ID -> {
+                reads++;
                 readChanges.wrapAndApplyHeader(message, offset, header);
                 yield changes.apply(group.groupId()).read(readChanges, replies);
             }
             case StatusDecoder.TEMPLATE_ID, RouteQueryDecoder.TEMPLATE_ID ->
-                read(group, Consistency.LOCAL, 0, message, offset, length);
+                offerRead(group, Freshness.LOCAL, 0, message, offset, length);
             case MoveShardDecoder.TEMPLATE_ID -> onMove(sessionId, correlationId, message, offset);
             case RebalanceRequestDecoder.TEMPLATE_ID ->
                 desk.answer(rebalance.wrapAndApplyHeader(message, offset, header), replies);
@@ -327,12 +329,25 @@ final class RequestGate {
                 return ErrorCode.MALFORMED_MESSAGE;
             }
         }
+        reads++;
+        return offerRead(group, freshness, minPosition, message, offset, length);
+    }
+
+    @HotPath
+    private ErrorCode offerRead(
+            HostedGroup group, int freshness, long minPosition, DirectBuffer message, int offset, int length) {
         int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         long sessionId = message.getLong(body + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         long correlationId = message.getLong(body + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         boolean taken = ring.offerRead(
                 group.groupId(), sessionId, correlationId, freshness, minPosition, message, offset, length);
         return taken ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    }
+
+    /** Returns reads of points, collections and changes; not those of status and routes, which every client asks for now and then. */
+    @HotPath
+    long reads() {
+        return reads;
     }
 
     /** Returns requests whose session is not open here; such a client hears nothing and connects again. */

@@ -79,6 +79,12 @@ final class BatchWriter {
         return journal.hasStaged();
     }
 
+    /** Tells whether something is staged, and no force is running that it could wait for. */
+    @HotPath
+    boolean writesAtOnce() {
+        return journal.hasStaged() && durablePosition.getAsLong() >= flushedPosition;
+    }
+
     /** Returns the mark that must be durable before anything may leave that claims what is staged now. */
     @HotPath
     long coveringMark() {

@@ -336,6 +336,10 @@ public final class ConsensusAgent implements Agent {
             work++;
         }
         work += frames.emit(output, nowNs);
+        if (now.count() > 0 && writer.writesAtOnce()) {
+            // The followers' disks are further away than ours, so they go first.
+            ports.peers().flush();
+        }
         work += writer.flush(taken > 0 || dirty.count() > 0);
         MessageList later = output.sendOnceDurable();
         long coveringMark = writer.coveringMark();

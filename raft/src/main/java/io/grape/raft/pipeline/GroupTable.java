@@ -22,6 +22,7 @@ public final class GroupTable {
     private final ReadySlots ready;
     private final ReadySlots visited;
     private final Sequence publications = new Sequence(0);
+    private long ledPublications;
     private long leaderChanges;
 
     private GroupTable(GroupSlot[] slots, Int2IntHashMap slotByGroupId) {
@@ -126,6 +127,12 @@ public final class GroupTable {
         return publications.get();
     }
 
+    /** Returns how many of those were of groups that this node leads, whose clients wait for it. Thread: the pipeline's. */
+    @HotPath
+    public long ledPublications() {
+        return ledPublications;
+    }
+
     /** Returns how often a {@link GroupStatus} has named another leader: while that stays, nobody need look at them all. Thread: the pipeline's. */
     @HotPath
     public long leaderChanges() {
@@ -141,6 +148,7 @@ public final class GroupTable {
         if (slots[slot].publish()) {
             ready.add(slot);
             publications.set(publications.get() + 1);
+            ledPublications += slots[slot].status().isLeader() ? 1 : 0;
         }
         visited.add(slot);
     }

@@ -15,6 +15,9 @@ public interface PeerSender {
      */
     boolean send(int nodeId, DirectBuffer message, int offset, int length);
 
+    /** Puts on the wire what was sent, where that would be left to the next turn. Thread and limits as above. */
+    default void flush() {}
+
     /**
      * Returns how often the host of a node has answered that nobody listens at the node's port, or {@link #UNTOLD}. Thread: the
      * pipeline. Must neither block nor allocate.

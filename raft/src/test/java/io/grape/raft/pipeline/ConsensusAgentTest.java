@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,10 @@ class ConsensusAgentTest {
     Path directory;
 
     private final List<PipelineNode> nodes = new ArrayList<>();
+
+    /** Where the journal of a node stood whenever it put its messages on the wire. */
+    private final List<Long> flushedAt = new ArrayList<>();
+
     private long nowNs;
 
     @AfterEach
@@ -111,6 +116,40 @@ class ConsensusAgentTest {
         steps(60, true);
         for (PipelineNode node : nodes) {
             assertThat(node.appliedTexts).as("node " + node.nodeId).isEqualTo(sent);
+        }
+    }
+
+    @Test
+    void anAppendIsOnTheWireBeforeTheLeaderWritesItsEntry() throws Exception {
+        start(3);
+        PipelineNode leader = awaitLeader();
+        steps(5, true);
+        flushedAt.clear();
+        long before = leader.journal.writtenPosition();
+
+        propose(leader, 1, "first");
+        leader.step(false);
+        assertThat(flushedAt).containsExactly(before);
+        assertThat(leader.journal.writtenPosition()).isGreaterThan(before);
+
+        propose(leader, 2, "while that is forced");
+        leader.step(false);
+        assertThat(flushedAt)
+                .as("nothing was written that it could have waited for")
+                .hasSize(1);
+    }
+
+    @Test
+    void onlyTheLeaderCountsWhatItsClientsWaitFor() throws Exception {
+        start(3);
+        PipelineNode leader = awaitLeader();
+        propose(leader, 1, "w");
+        steps(30, true);
+
+        for (PipelineNode node : nodes) {
+            GroupTable groups = node.consensus.groups();
+            assertThat(groups.publications()).isPositive();
+            assertThat(groups.ledPublications()).isEqualTo(node == leader ? groups.publications() : 0);
         }
     }
 
@@ -266,8 +305,17 @@ class ConsensusAgentTest {
     private List<PipelineNode> start(int count) {
         List<Integer> members = IntStream.range(0, count).boxed().toList();
         for (int id : members) {
-            PeerSender sender = (to, message, offset, length) ->
-                    nodes.get(to).inbound.offerRaft(PipelineNode.GROUP, message, offset, length);
+            PeerSender sender = new PeerSender() {
+                @Override
+                public boolean send(int to, DirectBuffer message, int offset, int length) {
+                    return nodes.get(to).inbound.offerRaft(PipelineNode.GROUP, message, offset, length);
+                }
+
+                @Override
+                public void flush() {
+                    flushedAt.add(nodes.get(id).journal.writtenPosition());
+                }
+            };
             nodes.add(new PipelineNode(id, members, directory.resolve("n" + id), () -> nowNs, sender));
         }
         return nodes;
