@@ -2,6 +2,7 @@ package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.replication.Load;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
+import io.grape.benchmarks.replication.WarmUp;
 import io.grape.benchmarks.report.Report;
 import io.grape.transport.Channels;
 import java.io.IOException;
@@ -93,9 +94,16 @@ final class ReplicationCommand implements Callable<Integer> {
             names = "--warm-up",
             defaultValue = "20",
             paramLabel = "SECONDS",
-            description = "Before the first cell, with 64 entries in flight: four JVMs share the processors with their"
-                    + " compilers until then (default: ${DEFAULT-VALUE}).")
+            description = "Before the first cell, at least (default: ${DEFAULT-VALUE}).")
     private double warmUp;
+
+    @Option(
+            names = "--more-warm-up",
+            defaultValue = "160",
+            paramLabel = "SECONDS",
+            description = "At most, for a contender whose compilers are still at work; 0 measures young processes"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private double moreWarmUp;
 
     @Option(
             names = "--idle",
@@ -120,8 +128,16 @@ final class ReplicationCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Load load = bench.isQuick()
-                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idle, mtuLength)
-                : new Load(sizes, rates, windows, shares, seconds, warmUp, idle, mtuLength);
+                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, new WarmUp(3, 3), idle, mtuLength)
+                : new Load(
+                        sizes,
+                        rates,
+                        windows,
+                        shares,
+                        seconds,
+                        new WarmUp(warmUp, warmUp + moreWarmUp),
+                        idle,
+                        mtuLength);
         for (String policy : policies) {
             Map<String, Report> reports = ReplicationBenchmark.run(
                     directory, policy, alone ? List.of() : peers, groups, load, bench.isQuick() ? 1 : rounds);

@@ -22,6 +22,7 @@ public record ThreadTimes(Map<Task, Double> seconds, double total) {
     /** What threads used that are there no more, and what the system counts of the process but of none of its threads. */
     private static final String ENDED = "ended";
 
+    private static final String COMPILER = "compiler";
     private static final int SHOWN = 8;
 
     /**
@@ -74,9 +75,17 @@ public record ThreadTimes(Map<Task, Double> seconds, double total) {
     /** Names of threads of the compiler and the collector are many and mean little one by one. */
     static String kind(String name) {
         if (name.startsWith("C1 ") || name.startsWith("C2 ")) {
-            return "compiler";
+            return COMPILER;
         }
         return name.replaceFirst("^grape-\\d+-", "").replaceFirst("[- #]*\\d+$", "");
+    }
+
+    /** Returns the seconds of the threads that compile. */
+    public double ofCompilers() {
+        return seconds.entrySet().stream()
+                .filter(thread -> thread.getKey().kind().equals(COMPILER))
+                .mapToDouble(Map.Entry::getValue)
+                .sum();
     }
 
     /** Returns what was used since an earlier look. */

@@ -57,6 +57,11 @@ final class AeronContender implements Contender {
     }
 
     @Override
+    public List<Long> processIds() {
+        return members.stream().map(ChildJvm::pid).toList();
+    }
+
+    @Override
     public void close() {
         members.forEach(ChildJvm::close);
     }

@@ -3,6 +3,7 @@ package io.grape.benchmarks.replication;
 import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.replication.bare.BareClient;
 import io.grape.benchmarks.replication.bare.BareMember;
+import io.grape.benchmarks.replication.bare.BareStore;
 import io.grape.node.demo.cluster.Await;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
 /** Three member processes of the {@linkplain io.grape.benchmarks.replication.bare bare log}; the first leads. */
 final class BareContender implements Contender {
     static final String NAME = "bare-log";
+
+    /** Among the peers: a bare log whose members {@link BareStore store} each entry as a point. */
+    static final String STORING = "bare-store";
+
     private static final String LISTENING = "listening";
     private static final Duration STARTING = Duration.ofMinutes(1);
 
@@ -28,11 +33,11 @@ final class BareContender implements Contender {
         this.ports = ports;
     }
 
-    /** The bare log, with or without a force of each batch. */
-    record Yardstick(boolean forces) implements Launch {
+    /** The bare log, with or without a force of each batch, and a store. */
+    record Yardstick(boolean forces, boolean stores) implements Launch {
         @Override
         public String name() {
-            return "bare log, " + (forces ? "force" : "none");
+            return (stores ? "bare log with a store, " : "bare log, ") + (forces ? "force" : "none");
         }
 
         @Override
@@ -45,8 +50,7 @@ final class BareContender implements Contender {
             BareContender contender = new BareContender(FreePorts.find(ReplicationBenchmark.MEMBERS));
             for (int port : contender.ports) {
                 Path home = directory.resolve("member-" + contender.members.size());
-                List<String> arguments = Stream.concat(
-                                Stream.of(home.resolve("entries"), forces, port), contender.ports.stream())
+                List<String> arguments = Stream.concat(Stream.of(home, forces, stores, port), contender.ports.stream())
                         .map(Object::toString)
                         .toList();
                 contender.members.add(ChildJvm.start(
@@ -68,25 +72,34 @@ final class BareContender implements Contender {
         }
     }
 
-    /** A member. Arguments: its file, whether it forces, its port, then the ports of all three. */
+    /** A member. Arguments: its directory, whether it forces, whether it stores, its port, then the ports of all three. */
     public static void main(String[] arguments) throws IOException {
         MemberPriority.raise();
-        BareMember member = new BareMember(
-                Path.of(arguments[0]),
-                Boolean.parseBoolean(arguments[1]) ? file -> file.force(false) : _ -> {},
-                () -> System.out.println(LISTENING));
-        int port = Integer.parseInt(arguments[2]);
-        int leaderPort = Integer.parseInt(arguments[3]);
-        if (port == leaderPort) {
-            member.lead(port, Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]));
-        } else {
-            member.follow(port, leaderPort);
+        Path home = Path.of(arguments[0]);
+        try (BareStore store = new BareStore(home.resolve("points"))) {
+            BareMember member = new BareMember(
+                    home.resolve("entries"),
+                    Boolean.parseBoolean(arguments[1]) ? file -> file.force(false) : _ -> {},
+                    Boolean.parseBoolean(arguments[2]) ? store : BareMember.State.NONE,
+                    () -> System.out.println(LISTENING));
+            int port = Integer.parseInt(arguments[3]);
+            int leaderPort = Integer.parseInt(arguments[4]);
+            if (port == leaderPort) {
+                member.lead(port, Integer.parseInt(arguments[5]), Integer.parseInt(arguments[6]));
+            } else {
+                member.follow(port, leaderPort);
+            }
         }
     }
 
     @Override
     public String address() {
         return ports.getFirst().toString();
+    }
+
+    @Override
+    public List<Long> processIds() {
+        return members.stream().map(ChildJvm::pid).toList();
     }
 
     @Override
@@ -124,13 +137,13 @@ final class BareContender implements Contender {
 
         @Override
         public void entryBytes(int bytes) {
-            entry = ByteBuffer.allocateDirect(Math.max(Long.BYTES, bytes));
+            entry = ByteBuffer.allocateDirect(Math.max(BareStore.LEAST_BYTES, bytes & -Float.BYTES));
         }
 
         @Override
         public boolean offer(long correlation) {
             try {
-                return client.offer(correlation, entry.putLong(0, correlation));
+                return client.offer(correlation, BareStore.entry(entry, (int) (correlation % GrapeLogClient.IDS)));
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }

@@ -13,12 +13,27 @@ import org.HdrHistogram.Histogram;
  * @param offer     how they were offered
  * @param perSecond committed entries a second
  * @param failed    entries that were not
- * @param stolenPercent of the processors' time meanwhile, which the host kept
+ * @param conditions under which it was measured
  * @param latencyNs of the committed ones
  */
-record CellLine(int size, Offer offer, double perSecond, long failed, double stolenPercent, Histogram latencyNs) {
+record CellLine(int size, Offer offer, double perSecond, long failed, Conditions conditions, Histogram latencyNs) {
     private static final String MARK = "CELL";
-    private static final int FIELDS = 8;
+    private static final int FIELDS = 11;
+
+    /**
+     * What else explains the figures of a cell.
+     *
+     * @param stolenPercent of the processors' time meanwhile, which the host kept
+     * @param used          by members and client meanwhile
+     * @param warmUpSeconds before the first cell
+     */
+    record Conditions(double stolenPercent, ProcessorTime used, double warmUpSeconds) {}
+
+    /** Returns the processor time of members and client for each committed entry, in microseconds; NaN if there was none. */
+    double processorMicros() {
+        long entries = latencyNs.getTotalCount();
+        return entries == 0 ? Double.NaN : conditions.used().seconds() * 1e6 / entries;
+    }
 
     String print() {
         ByteBuffer bytes = ByteBuffer.allocate(latencyNs.getNeededByteBufferCapacity());
@@ -34,7 +49,10 @@ record CellLine(int size, Offer offer, double perSecond, long failed, double sto
                 Integer.toString(offer.amount()),
                 Double.toString(perSecond),
                 Long.toString(failed),
-                Double.toString(stolenPercent),
+                Double.toString(conditions.stolenPercent()),
+                Double.toString(conditions.used().seconds()),
+                Double.toString(conditions.used().compilerSeconds()),
+                Double.toString(conditions.warmUpSeconds()),
                 Base64.getEncoder().encodeToString(packed));
     }
 
@@ -49,9 +67,12 @@ record CellLine(int size, Offer offer, double perSecond, long failed, double sto
                     new Offer(Offer.Kind.valueOf(fields[2]), Integer.parseInt(fields[3])),
                     Double.parseDouble(fields[4]),
                     Long.parseLong(fields[5]),
-                    Double.parseDouble(fields[6]),
+                    new Conditions(
+                            Double.parseDouble(fields[6]),
+                            new ProcessorTime(Double.parseDouble(fields[7]), Double.parseDouble(fields[8])),
+                            Double.parseDouble(fields[9])),
                     Histogram.decodeFromCompressedByteBuffer(
-                            ByteBuffer.wrap(Base64.getDecoder().decode(fields[7])), 0)));
+                            ByteBuffer.wrap(Base64.getDecoder().decode(fields[10])), 0)));
         } catch (DataFormatException damaged) {
             throw new IllegalArgumentException("a cell of the client cannot be read: " + line, damaged);
         }

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.replication;
 
+import io.grape.benchmarks.replication.CellLine.Conditions;
 import io.grape.benchmarks.replication.LoadLoop.Cell;
 import io.grape.benchmarks.report.StolenTime;
 import io.grape.transport.driver.IdleMode;
@@ -7,11 +8,14 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The client process: connects, warms up, runs every cell of a {@link Load}, and prints a line for each.
  *
- * <p>Arguments: grape or the name of a peer, where the members are, then the load.
+ * <p>Arguments: grape or the name of a peer, where the members are, their process ids with commas between them, then the load.
  */
 final class ClientMain {
     private static final int WARM_UP_WINDOW = 64;
@@ -19,23 +23,31 @@ final class ClientMain {
     private ClientMain() {}
 
     public static void main(String[] arguments) throws IOException {
-        Load load = Load.of(Arrays.asList(arguments).subList(2, arguments.length));
+        Load load = Load.of(Arrays.asList(arguments).subList(3, arguments.length));
         LoadLoop loop = new LoadLoop(IdleMode.of(load.idle()).newStrategy());
+        long[] processIds = LongStream.concat(
+                        LongStream.of(ProcessHandle.current().pid()),
+                        Stream.of(arguments[2].split(",", -1)).mapToLong(Long::parseLong))
+                .toArray();
         try (LogClient client = connect(arguments, load, loop)) {
-            run(load, loop, client, System.out::println);
+            run(load, loop, client, () -> ProcessorTime.of(processIds), System.out::println);
         }
     }
 
-    /** Warms up and runs every cell; says each as a {@link CellLine}, and why entries failed if some did. */
-    static void run(Load load, LoadLoop loop, LogClient client, Consumer<String> lines) {
+    /**
+     * Warms up and runs every cell; says each as a {@link CellLine}, and why entries failed if some did.
+     *
+     * @param used by members and client so far
+     */
+    static void run(Load load, LoadLoop loop, LogClient client, Supplier<ProcessorTime> used, Consumer<String> lines) {
         // What a size needs is made now: a request of another kind after the warm-up would undo much of it.
         load.sizes().forEach(client::entryBytes);
-        client.entryBytes(load.sizes().getFirst());
-        loop.withWindow(client, WARM_UP_WINDOW, load.warmUpSeconds());
+        double warmUpSeconds = load.warmUp().run(seconds -> warmUpPass(load, loop, client, seconds), used);
         for (int size : load.sizes()) {
             client.entryBytes(size);
             double saturation = 0;
             for (Offer offer : load.offers()) {
+                ProcessorTime usedBefore = used.get();
                 StolenTime before = StolenTime.now();
                 Cell cell = switch (offer.kind()) {
                     case RATE -> loop.atRate(client, offer.amount(), load.seconds());
@@ -43,16 +55,30 @@ final class ClientMain {
                     case SHARE ->
                         loop.atRate(client, (int) Math.max(1, saturation * offer.amount() / 100), load.seconds());
                 };
-                double stolen = StolenTime.now().percentSince(before);
+                Conditions conditions = new Conditions(
+                        StolenTime.now().percentSince(before), used.get().since(usedBefore), warmUpSeconds);
                 if (offer.kind() == Offer.Kind.WINDOW) {
                     saturation = Math.max(saturation, cell.perSecond());
                 }
-                lines.accept(
-                        new CellLine(size, offer, cell.perSecond(), cell.failed(), stolen, cell.latencyNs()).print());
+                lines.accept(new CellLine(size, offer, cell.perSecond(), cell.failed(), conditions, cell.latencyNs())
+                        .print());
                 if (cell.failed() > 0) {
                     lines.accept(cell.failed() + " failed of " + size + " B, " + offer.title() + "; last: "
                             + cell.failure());
                 }
+            }
+        }
+    }
+
+    /** Each size with each window: a path that is first taken in a cell has its callers compiled again there. */
+    private static void warmUpPass(Load load, LoadLoop loop, LogClient client, double seconds) {
+        List<Integer> windows = Stream.concat(Stream.of(WARM_UP_WINDOW), load.windows().stream())
+                .distinct()
+                .toList();
+        for (int size : load.sizes()) {
+            client.entryBytes(size);
+            for (int window : windows) {
+                loop.withWindow(client, window, seconds / (load.sizes().size() * windows.size()));
             }
         }
     }

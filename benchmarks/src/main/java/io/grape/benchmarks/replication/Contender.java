@@ -35,6 +35,9 @@ interface Contender extends AutoCloseable {
     /** Returns where a client finds the members, in the contender's own way. */
     String address();
 
+    /** Returns the process ids of the members. */
+    List<Long> processIds();
+
     @Override
     void close();
 }

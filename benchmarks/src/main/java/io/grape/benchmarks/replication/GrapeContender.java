@@ -73,6 +73,11 @@ final class GrapeContender implements Contender {
     }
 
     @Override
+    public List<Long> processIds() {
+        return cluster.nodeIds().stream().map(cluster::pid).toList();
+    }
+
+    @Override
     public void close() {
         cluster.close();
     }

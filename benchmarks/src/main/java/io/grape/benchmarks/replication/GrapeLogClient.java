@@ -19,7 +19,7 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
  * after commit and apply. The ids go round over a few thousand points, so that the collection stays small.
  */
 final class GrapeLogClient implements LogClient {
-    private static final int IDS = 8192;
+    static final int IDS = 8192;
 
     /** The members may still be starting, on a busy machine. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(90);

@@ -117,6 +117,11 @@ final class LibraryContender implements Contender {
     }
 
     @Override
+    public List<Long> processIds() {
+        return members.stream().map(ChildJvm::pid).toList();
+    }
+
+    @Override
     public void close() {
         members.forEach(ChildJvm::close);
     }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param windows entries in flight, closed loop
  * @param shares  percent of the most that any of the windows took, open loop
  * @param seconds of each cell, after a warm-up before the first one
- * @param warmUpSeconds before the first cell
+ * @param warmUp  before the first cell
  * @param idle    backoff, yield or busy-spin, for members and client
  * @param mtuLength bytes of the longest datagram of those that use Aeron
  */
@@ -23,7 +23,7 @@ public record Load(
         List<Integer> windows,
         List<Integer> shares,
         double seconds,
-        double warmUpSeconds,
+        WarmUp warmUp,
         String idle,
         int mtuLength) {
     /**
@@ -50,9 +50,9 @@ public record Load(
         return offers;
     }
 
-    /** Returns how long all cells take, without connecting. */
+    /** Returns how long the warm-up and all cells take at most, without connecting. */
     double totalSeconds() {
-        return warmUpSeconds + sizes.size() * offers().size() * seconds;
+        return warmUp.mostSeconds() + sizes.size() * offers().size() * seconds;
     }
 
     List<String> arguments() {
@@ -62,7 +62,8 @@ public record Load(
                 text(windows),
                 text(shares),
                 Double.toString(seconds),
-                Double.toString(warmUpSeconds),
+                Double.toString(warmUp.leastSeconds()),
+                Double.toString(warmUp.mostSeconds()),
                 idle,
                 Integer.toString(mtuLength));
     }
@@ -74,9 +75,9 @@ public record Load(
                 numbers(arguments.get(2)),
                 numbers(arguments.get(3)),
                 Double.parseDouble(arguments.get(4)),
-                Double.parseDouble(arguments.get(5)),
-                arguments.get(6),
-                Integer.parseInt(arguments.get(7)));
+                new WarmUp(Double.parseDouble(arguments.get(5)), Double.parseDouble(arguments.get(6))),
+                arguments.get(7),
+                Integer.parseInt(arguments.get(8)));
     }
 
     private static String text(List<Integer> numbers) {

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -24,13 +26,15 @@ import org.HdrHistogram.Histogram;
  */
 public final class ReplicationBenchmark {
     /** The names of all peers, with commas between them. */
-    public static final String PEERS = "aeron-cluster,log-only,bare-log,sofa-jraft,ratis";
+    public static final String PEERS = "aeron-cluster,log-only,bare-log,bare-store,sofa-jraft,ratis";
 
     static final int MEMBERS = 3;
 
     /** The same small heap for every member; what is large lies outside of it. */
     static final List<String> HEAP = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
 
+    private static final Set<String> YARDSTICKS =
+            Set.of(GrapeContender.LOG_ONLY, BareContender.NAME, BareContender.STORING);
     private static final Duration CONNECTING = Duration.ofMinutes(2);
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99};
     private static final List<Column> COLUMNS = List.of(
@@ -41,6 +45,9 @@ public final class ReplicationBenchmark {
             Column.lower("p99.99 us", 0),
             Column.lower("max ms", 1),
             Column.lower("not acknowledged", 0),
+            Column.lower("processor us an entry", 1),
+            new Column("of that compilers %", 0),
+            new Column("warm-up s", 0),
             new Column("kept by the host %", 1));
 
     private record Key(Contender.Launch contender, int size, Offer offer) {
@@ -93,14 +100,12 @@ public final class ReplicationBenchmark {
             reports.put("replication-" + policy + "-" + size, benchmark.report(policy, size, machine));
         }
         reports.put("replication-" + policy + "-bars", benchmark.bars(policy, contenders.getFirst()));
-        if (contenders.contains(logOnly)) {
-            reports.put("replication-" + policy + "-bars-log-only", benchmark.bars(policy, logOnly));
-        }
-        if (peers.contains(BareContender.NAME)) {
-            // A bar that this misses too says more of the machine than of us.
-            reports.put(
-                    "replication-" + policy + "-bars-bare",
-                    benchmark.bars(policy, new BareContender.Yardstick(forces)));
+        // A bar that a yardstick misses too says more of the machine than of us.
+        for (int i = 0; i < peers.size(); i++) {
+            if (YARDSTICKS.contains(peers.get(i))) {
+                String name = "replication-" + policy + "-bars-" + peers.get(i);
+                reports.put(name, benchmark.bars(policy, contenders.get(i + 1)));
+            }
         }
         return reports;
     }
@@ -128,8 +133,8 @@ public final class ReplicationBenchmark {
         if (name.equals(AeronContender.NAME)) {
             return new AeronContender.Theirs(forces ? 1 : 0, load.idle(), load.mtuLength());
         }
-        if (name.equals(BareContender.NAME)) {
-            return new BareContender.Yardstick(forces);
+        if (name.equals(BareContender.NAME) || name.equals(BareContender.STORING)) {
+            return new BareContender.Yardstick(forces, name.equals(BareContender.STORING));
         }
         RaftLibrary library = RaftLibrary.named(name)
                 .orElseThrow(() -> new IOException("no peer '" + name + "'; there are " + PEERS));
@@ -144,7 +149,9 @@ public final class ReplicationBenchmark {
     private void round(Contender.Launch launch, int round) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath().resolve(launch.kind() + "-" + round));
         try (Contender contender = launch.start(home)) {
-            List<String> arguments = new ArrayList<>(List.of(launch.kind(), contender.address()));
+            String processIds =
+                    contender.processIds().stream().map(String::valueOf).collect(Collectors.joining(","));
+            List<String> arguments = new ArrayList<>(List.of(launch.kind(), contender.address(), processIds));
             arguments.addAll(load.arguments());
             Path log = home.resolve("client.log");
             List<String> options = new ArrayList<>(AeronTuning.jvmOptions(load.mtuLength()));
@@ -190,10 +197,14 @@ public final class ReplicationBenchmark {
                         "bare log",
                         "sockets, a write and its force, and no consensus: what the machine allows; its threads block")
                 .fact(
+                        "with a store",
+                        "the same, and each member upserts each entry into a store like ours; no checkpoints")
+                .fact(
                         "SOFAJRaft, Apache Ratis",
                         "an entry of that many bytes over its own RPC, answered by a state machine that does nothing;"
                                 + " its threads wait as they do by default")
-                .fact("warm-up", load.warmUpSeconds() + " s; on two processors Apache Ratis needs 90 or more");
+                .fact("processor time", "of the three members and the client, in the kernel and outside of it")
+                .fact("warm-up", load.warmUp().describe());
         List<LineChart.Series> latencies = new ArrayList<>();
         cells.forEach((key, lines) -> {
             if (key.size() == size) {
@@ -233,7 +244,10 @@ public final class ReplicationBenchmark {
             latency.getValueAtPercentile(99.99) / 1e3,
             latency.getMaxValue() / 1e6,
             cell.failed(),
-            cell.stolenPercent()
+            cell.processorMicros(),
+            cell.conditions().used().compilerPercent(),
+            cell.conditions().warmUpSeconds(),
+            cell.conditions().stolenPercent()
         };
     }
 }

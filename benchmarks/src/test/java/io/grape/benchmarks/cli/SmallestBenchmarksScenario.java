@@ -61,12 +61,13 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void oursAndThePeersCommitEntriesInEveryKindOfCell() throws Exception {
-        CommandRun run = bench("replication --peers aeron-cluster,bare-log --policies force --sizes 512 --rates 100"
-                + " --windows 4 --shares 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
+        CommandRun run = bench("replication --peers aeron-cluster,bare-store --policies force --sizes 512 --rates 100"
+                + " --windows 4 --shares 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --more-warm-up 0 --dir DIR");
 
         assertThat(run.figure("512 B, window 4", "entries/s, of the peer's")).isNotNegative();
         for (String row : List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster")) {
             assertThat(run.figure(row, "p50 us")).as(row).isPositive();
+            assertThat(run.figure(row, "processor us an entry")).as(row).isPositive();
         }
     }
 

@@ -157,18 +157,30 @@ class LoadLoopTest {
     void aCellComesThroughAsTheClientPrintedIt() {
         Cell cell = loop.atRate(new Echo(10), 100_000, 0.01);
         CellLine line = new CellLine(
-                512, new Offer(Offer.Kind.RATE, 1000), cell.perSecond(), cell.failed(), 1.5, cell.latencyNs());
+                512,
+                new Offer(Offer.Kind.RATE, 1000),
+                cell.perSecond(),
+                cell.failed(),
+                new CellLine.Conditions(1.5, new ProcessorTime(0.9, 0.1), 30),
+                cell.latencyNs());
 
         assertThat(CellLine.parse(line.print())).contains(line);
+        assertThat(line.processorMicros()).as("of 900 that were committed").isCloseTo(1_000, within(1e-6));
         assertThat(CellLine.parse("a line of a log")).isEmpty();
     }
 
     @Test
     void aShareIsOfTheBestWindowOfItsOwnSize() {
-        Load load = new Load(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield", 1408);
+        Load load = new Load(
+                List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, new WarmUp(0, 0), "yield", 1408);
         List<CellLine> cells = new ArrayList<>();
 
-        ClientMain.run(load, loop, new Echo(0), line -> CellLine.parse(line).ifPresent(cells::add));
+        ClientMain.run(
+                load,
+                loop,
+                new Echo(0),
+                () -> new ProcessorTime(0, 0),
+                line -> CellLine.parse(line).ifPresent(cells::add));
 
         assertThat(cells).hasSize(6);
         for (List<CellLine> ofSize : List.of(cells.subList(0, 3), cells.subList(3, 6))) {
@@ -179,7 +191,8 @@ class LoadLoopTest {
 
     @Test
     void aLoadComesThroughItsArguments() {
-        Load load = new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield", 1408);
+        Load load =
+                new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, new WarmUp(1, 2), "yield", 1408);
 
         assertThat(Load.of(load.arguments())).isEqualTo(load);
         assertThat(load.totalSeconds()).isEqualTo(4);

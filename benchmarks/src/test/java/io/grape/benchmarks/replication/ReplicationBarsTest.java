@@ -18,7 +18,8 @@ class ReplicationBarsTest {
         Histogram latencyNs = new Histogram(5);
         latencyNs.recordValueWithCount(p50Ms * 1_000_000L, 60);
         latencyNs.recordValueWithCount(p99Ms * 1_000_000L, 40);
-        return new CellLine(size, offer, perSecond, failed, 0, latencyNs);
+        return new CellLine(
+                size, offer, perSecond, failed, new CellLine.Conditions(0, new ProcessorTime(0, 0), 0), latencyNs);
     }
 
     private static List<CellLine> once(int size, Offer offer, double perSecond, int p50Ms, int p99Ms) {

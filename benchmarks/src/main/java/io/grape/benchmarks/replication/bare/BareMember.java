@@ -20,6 +20,7 @@ public final class BareMember {
 
     private final Path path;
     private final Force force;
+    private final State state;
     private final Runnable onListening;
     private final ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES);
     private final ByteBuffer word = ByteBuffer.allocateDirect(Long.BYTES);
@@ -32,14 +33,26 @@ public final class BareMember {
         void of(FileChannel file) throws IOException;
     }
 
+    /** What is made of the entries. */
+    @FunctionalInterface
+    public interface State {
+        /** Nothing, as with the peers. */
+        State NONE = _ -> {};
+
+        /** Takes the next bytes of the log, from the first of a buffer to its limit. */
+        void apply(ByteBuffer batch) throws IOException;
+    }
+
     /**
      * @param path        of its file, which must not exist
      * @param force       of each batch, before it is acknowledged
+     * @param state       is given each batch: the leader's before it answers, a follower's after
      * @param onListening told when it can be connected to
      */
-    public BareMember(Path path, Force force, Runnable onListening) {
+    public BareMember(Path path, Force force, State state, Runnable onListening) {
         this.path = path;
         this.force = force;
+        this.state = state;
         this.onListening = onListening;
     }
 
@@ -58,6 +71,7 @@ public final class BareMember {
                 Wire.write(first, batch);
                 Wire.write(second, batch);
                 append(file);
+                state.apply(batch);
                 // Passes over what the slower one has said of earlier batches.
                 do {
                     answers.receive(word.clear());
@@ -80,6 +94,7 @@ public final class BareMember {
             while (take(leader)) {
                 append(file);
                 answers.send(word.clear().putLong(0, position), leaderAddress);
+                state.apply(batch);
             }
         }
     }

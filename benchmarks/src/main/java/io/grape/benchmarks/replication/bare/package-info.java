@@ -1,6 +1,7 @@
 /**
  * The least that a replicated log has to do, to show what the machine allows: bytes go from a client to a leader and on to two followers, are written
- * and forced, and are acknowledged once the leader and one follower have them. No elections, terms, checksums, state or recovery.
+ * and forced, and are acknowledged once the leader and one follower have them. No elections, terms, checksums or recovery, and no state
+ * unless a member is given a {@code BareStore}.
  *
  * <pre>
  *   client --TCP: entries--&gt; leader --TCP: the same bytes--&gt; followers

@@ -36,6 +36,9 @@ class BareLogTest {
     /** What the file of each member held at its last force. */
     private final Map<String, ByteBuffer> forced = new ConcurrentHashMap<>();
 
+    /** Bytes that the state of each member was given. */
+    private final Map<String, Integer> applied = new ConcurrentHashMap<>();
+
     @TempDir
     private Path directory;
 
@@ -66,6 +69,7 @@ class BareLogTest {
                 Wire.write(client, ByteBuffer.wrap(sent).slice(end - ENTRY_BYTES, ENTRY_BYTES));
                 assertThat(read(client.socket().getInputStream(), Long.BYTES).getLong())
                         .isEqualTo(end);
+                assertThat(applied).containsEntry("leader", end);
                 for (String name : List.of("follower", "leader")) {
                     assertThat(forced.get(name).slice(0, end)).isEqualTo(ByteBuffer.wrap(sent, 0, end));
                 }
@@ -73,6 +77,7 @@ class BareLogTest {
         }
         leader.get();
         follower.get();
+        assertThat(applied).containsEntry("follower", SENT_BYTES);
     }
 
     @Test
@@ -101,7 +106,8 @@ class BareLogTest {
                 forced.put(name, read(file, SENT_BYTES));
             }
         };
-        return new BareMember(path, noted, listening::release);
+        return new BareMember(
+                path, noted, batch -> applied.merge(name, batch.limit(), Integer::sum), listening::release);
     }
 
     private static ByteBuffer read(InputStream in, int bytes) throws IOException {
