@@ -18,7 +18,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -210,6 +212,23 @@ class StoreImageTest {
             assertThat(pieces.getAndSet(0)).isEqualTo(2);
             image.writeAhead(second, bytes -> pieces.incrementAndGet());
             assertThat(pieces).hasValue(0);
+        }
+    }
+
+    @Test
+    void afterManyRowsTheRestOfTheirSegmentIsSentAheadTooAndEarnsNoPause() {
+        VectorShape shape = new VectorShape(256, Metric.DOT);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
+        // Segments of 8 MiB of vectors, of which 2 are written.
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, shape, 256L << 20))) {
+            for (int i = 0; i < 2_048; i++) {
+                store.upsert(0, i, 1, vector, 0, vector, 0, 0);
+            }
+            List<Integer> pieces = new ArrayList<>();
+
+            StoreImage.of(directory, shape, store.image(1)).writeAhead(null, pieces::add);
+
+            assertThat(pieces).containsExactly(1 << 19, 1 << 19, 1 << 19, 1 << 19, 0, 0, 0);
         }
     }
 

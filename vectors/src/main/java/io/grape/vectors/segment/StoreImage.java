@@ -80,7 +80,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
      * much is forced at once, everybody else's forces wait.
      *
      * @param before the earlier moment; null if there is none
-     * @param pause  told after each piece how many bytes it had
+     * @param pause  told after each piece how many bytes of this moment it had
      * @throws VectorsException IO_FAILED, as {@link #force}
      */
     public void writeAhead(@Nullable StoreManifest before, IntConsumer pause) {
@@ -90,11 +90,21 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         for (int file = 0; file < segments; file++) {
             long first = before == null ? 0 : rowsOf(before, file);
             long end = rowsOf(manifest, file);
-            force(file, layout.vectorOffset() + stride * first, layout.vectorOffset() + stride * end, pause);
+            force(
+                    file,
+                    layout.vectorOffset() + stride * first,
+                    layout.vectorOffset() + stride * end,
+                    PIECE_BYTES,
+                    pause);
         }
         for (int extent = 0; extent < manifest.extentUsed().length; extent++) {
             long from = extent < usedBefore.length ? usedBefore[extent] : 0;
-            force(segments + extent, from, manifest.extentUsed()[extent], pause);
+            force(segments + extent, from, manifest.extentUsed()[extent], PIECE_BYTES, pause);
+        }
+        if (stride * (manifest.rows() - (before == null ? 0 : before.rows())) >= MappedFile.HUGE_PAGE_BYTES) {
+            // That took its time, and the store has gone on: a force of the file takes the rows behind this moment too.
+            long end = layout.vectorOffset() + stride * rowsOf(manifest, segments - 1);
+            force(segments - 1, end, layout.fileBytes(), MappedFile.HUGE_PAGE_BYTES, _ -> pause.accept(0));
         }
     }
 
@@ -180,7 +190,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         };
     }
 
-    private void force(int file, long from, long to, IntConsumer pause) {
+    private void force(int file, long from, long to, int pieceBytes, IntConsumer pause) {
         if (from >= to) {
             return;
         }
@@ -188,8 +198,8 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment memory = channel.map(FileChannel.MapMode.READ_WRITE, from, to - from, arena);
-            for (long at = 0; at < memory.byteSize(); at += PIECE_BYTES) {
-                int bytes = (int) Math.min(PIECE_BYTES, memory.byteSize() - at);
+            for (long at = 0; at < memory.byteSize(); at += pieceBytes) {
+                int bytes = (int) Math.min(pieceBytes, memory.byteSize() - at);
                 memory.asSlice(at, bytes).force();
                 pause.accept(bytes);
             }
