@@ -49,17 +49,10 @@ final class ClientMain {
             for (Offer offer : load.offers()) {
                 ProcessorTime usedBefore = used.get();
                 StolenTime before = StolenTime.now();
-                Cell cell = switch (offer.kind()) {
-                    case RATE -> loop.atRate(client, offer.amount(), load.seconds());
-                    case WINDOW -> loop.withWindow(client, offer.amount(), load.seconds());
-                    case SHARE ->
-                        loop.atRate(client, (int) Math.max(1, saturation * offer.amount() / 100), load.seconds());
-                };
+                Cell cell = offer(loop, client, offer, saturation, load.seconds());
                 Conditions conditions = new Conditions(
                         StolenTime.now().percentSince(before), used.get().since(usedBefore), warmUpSeconds);
-                if (offer.kind() == Offer.Kind.WINDOW) {
-                    saturation = Math.max(saturation, cell.perSecond());
-                }
+                saturation = saturation(saturation, offer, cell);
                 lines.accept(new CellLine(size, offer, cell.perSecond(), cell.failed(), conditions, cell.latencyNs())
                         .print());
                 if (cell.failed() > 0) {
@@ -70,17 +63,39 @@ final class ClientMain {
         }
     }
 
-    /** Each size with each window: a path that is first taken in a cell has its callers compiled again there. */
+    /**
+     * Half of the time in a closed loop, which gets code compiled soonest, and half in every cell: a path that is first taken in a cell has its
+     * callers compiled again there.
+     */
     private static void warmUpPass(Load load, LoadLoop loop, LogClient client, double seconds) {
-        List<Integer> windows = Stream.concat(Stream.of(WARM_UP_WINDOW), load.windows().stream())
-                .distinct()
-                .toList();
+        double halfOfASize = seconds / 2 / load.sizes().size();
         for (int size : load.sizes()) {
             client.entryBytes(size);
-            for (int window : windows) {
-                loop.withWindow(client, window, seconds / (load.sizes().size() * windows.size()));
+            loop.withWindow(client, load.windows().stream().reduce(WARM_UP_WINDOW, Math::max), halfOfASize);
+            double saturation = 0;
+            for (Offer offer : load.offers()) {
+                Cell cell = offer(
+                        loop,
+                        client,
+                        offer,
+                        saturation,
+                        halfOfASize / load.offers().size());
+                saturation = saturation(saturation, offer, cell);
             }
         }
+    }
+
+    private static Cell offer(LoadLoop loop, LogClient client, Offer offer, double saturation, double seconds) {
+        return switch (offer.kind()) {
+            case RATE -> loop.atRate(client, offer.amount(), seconds);
+            case WINDOW -> loop.withWindow(client, offer.amount(), seconds);
+            case SHARE -> loop.atRate(client, (int) Math.max(1, saturation * offer.amount() / 100), seconds);
+        };
+    }
+
+    /** Returns the most entries a second of any window, after one more cell. */
+    private static double saturation(double before, Offer offer, Cell cell) {
+        return offer.kind() == Offer.Kind.WINDOW ? Math.max(before, cell.perSecond()) : before;
     }
 
     private static LogClient connect(String[] arguments, Load load, LoadLoop loop) throws IOException {
