@@ -8,6 +8,8 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.FirstTable;
 import java.nio.ByteOrder;
@@ -16,20 +18,17 @@ import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Test;
 
 class PointBatchProperty {
     private static final ShardTable TABLE = FirstTable.of(1, 1, List.of(0));
 
-    @Property(tries = 100)
+    @SeededTest(cases = 100)
     void whatIsEncodedIsWhatWasAddedAndAsLongAsWasSaid(
-            @ForAll @IntRange(min = 1, max = 300) int points,
-            @ForAll @IntRange(min = 1, max = 40) int dimension,
-            @ForAll long seed) {
+            @Range(min = 1, max = 300) int points,
+            @Range(min = 1, max = 40) int dimension,
+            long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         PointBatch batch = new PointBatch(dimension);
         batch.add(5, new float[dimension], new byte[100]).clear();
@@ -76,7 +75,7 @@ class PointBatchProperty {
         assertThat(offset).isEqualTo(allPayloads.length);
     }
 
-    @Example
+    @Test
     void pointThatDoesNotFitLeavesTheBatchAsItWas() {
         PointBatch batch = new PointBatch(2).add(new UUID(7, 8), new float[2], null);
         assertThatThrownBy(() -> batch.add(1, new float[3]))
@@ -89,7 +88,7 @@ class PointBatchProperty {
         assertThatThrownBy(() -> new PointBatch(0)).isInstanceOf(GrapeException.class);
     }
 
-    @Example
+    @Test
     void batchHoldsWhatItsCountCanSayAndNoMore() {
         PointBatch batch = new PointBatch(1);
         float[] vector = {1};

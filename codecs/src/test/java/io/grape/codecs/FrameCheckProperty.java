@@ -4,25 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.schema.Frames;
 import io.grape.codecs.schema.Frames.Frame;
-import io.grape.codecs.schema.Schema;
+import io.grape.codecs.schema.Frames;
 import io.grape.codecs.schema.Schema.Message;
+import io.grape.codecs.schema.Schema;
 import java.nio.ByteOrder;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 
 class FrameCheckProperty {
+    private static final String SEED = "seed {currentRepetition}";
     private static final Schema SCHEMA = Schema.load();
     private static final Frames FRAMES = new Frames(SCHEMA);
     private static final int BLOCK_LENGTH_OFFSET = MessageHeaderDecoder.blockLengthEncodingOffset();
     private static final int VERSION_OFFSET = MessageHeaderDecoder.versionEncodingOffset();
 
-    @Property(tries = 200, seed = "20261123")
-    void whatAnEncoderWroteIsAcceptedAndDecodesToTheSameValues(@ForAll long seed) {
-        Random random = new Random(seed);
+    @RepeatedTest(value = 200, name = SEED)
+    void whatAnEncoderWroteIsAcceptedAndDecodesToTheSameValues(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
         for (Message message : SCHEMA.messages()) {
             Frame frame = FRAMES.write(message, random);
             assertThat(check(frame.buffer())).as(message.name()).isSameAs(ErrorCode.OK);
@@ -30,9 +31,9 @@ class FrameCheckProperty {
         }
     }
 
-    @Property(tries = 20, seed = "20261123")
-    void everyTruncationOfEveryMessageIsRefused(@ForAll long seed) {
-        Random random = new Random(seed);
+    @RepeatedTest(value = 20, name = SEED)
+    void everyTruncationOfEveryMessageIsRefused(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
         for (Message message : SCHEMA.messages()) {
             Frame frame = FRAMES.write(message, random);
             for (int length = 0; length < frame.length(); length++) {
@@ -44,9 +45,9 @@ class FrameCheckProperty {
         }
     }
 
-    @Property(tries = 100, seed = "20261123")
-    void bytesAfterTheLastFieldAreRefusedFromAnEqualAndAcceptedFromANewerVersion(@ForAll long seed) {
-        Random random = new Random(seed);
+    @RepeatedTest(value = 100, name = SEED)
+    void bytesAfterTheLastFieldAreRefusedFromAnEqualAndAcceptedFromANewerVersion(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
         for (Message message : SCHEMA.messages()) {
             Frame frame = FRAMES.write(message, random);
             byte[] longer = new byte[frame.length() + 1 + random.nextInt(20)];
@@ -58,9 +59,9 @@ class FrameCheckProperty {
         }
     }
 
-    @Property(tries = 100, seed = "20261123")
-    void aBlockGrownByANewerVersionStillDecodesToTheKnownFields(@ForAll long seed) {
-        Random random = new Random(seed);
+    @RepeatedTest(value = 100, name = SEED)
+    void aBlockGrownByANewerVersionStillDecodesToTheKnownFields(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
         for (Message message : SCHEMA.messages()) {
             Frame frame = FRAMES.write(message, random);
             int end = MessageHeaderDecoder.ENCODED_LENGTH + SCHEMA.blockLength(message);
@@ -76,9 +77,9 @@ class FrameCheckProperty {
         }
     }
 
-    @Property(tries = 400, seed = "20261123")
-    void whatIsAcceptedAfterDamageDecodesWithoutAnException(@ForAll long seed) {
-        Random random = new Random(seed);
+    @RepeatedTest(value = 400, name = SEED)
+    void whatIsAcceptedAfterDamageDecodesWithoutAnException(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
         for (Message message : SCHEMA.messages()) {
             Frame frame = FRAMES.write(message, random);
             int damages = 1 + random.nextInt(4);
@@ -95,9 +96,9 @@ class FrameCheckProperty {
         }
     }
 
-    @Property(tries = 1000, seed = "20261123")
-    void randomBytesBehindAGoodHeaderAreRefusedOrDecode(@ForAll long seed) {
-        Random random = new Random(seed);
+    @RepeatedTest(value = 1000, name = SEED)
+    void randomBytesBehindAGoodHeaderAreRefusedOrDecode(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
         Message message = SCHEMA.messages().get(random.nextInt(SCHEMA.messages().size()));
         Frame frame = FRAMES.write(message, random);
         byte[] bytes = new byte[MessageHeaderDecoder.ENCODED_LENGTH + random.nextInt(300)];
@@ -109,8 +110,10 @@ class FrameCheckProperty {
         }
     }
 
-    @Property(tries = 2000, seed = "20261123")
-    void randomBytesNeverThrow(@ForAll byte[] bytes) {
+    @RepeatedTest(value = 2000, name = SEED)
+    void randomBytesNeverThrow(RepetitionInfo seed) {
+        byte[] bytes = new byte[seed.getCurrentRepetition() % 256];
+        new Random(seed.getCurrentRepetition()).nextBytes(bytes);
         assertThat(check(new UnsafeBuffer(bytes))).isNotNull();
     }
 

@@ -2,6 +2,8 @@ package io.grape.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,17 +15,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 
 /** Pages by id against a sorted map, with writes between the pages. */
 class PointScannerProperty {
-    @Property(tries = 40)
+    @SeededTest(cases = 40)
     void pagesOfOneMomentAreTheStoreAtThatMomentInOrder(
-            @ForAll @IntRange(min = 0, max = 300) int operations,
-            @ForAll @IntRange(min = 1, max = 60) int limit,
-            @ForAll long seed)
+            @Range(min = 0, max = 300) int operations,
+            @Range(min = 1, max = 60) int limit,
+            long seed)
             throws IOException {
         Path directory = Files.createTempDirectory("store");
         try (PointStore store = PointStore.open(TestVectors.config(directory, 2, Metric.DOT));

@@ -5,6 +5,8 @@ import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.vectors.kernel.ScalarKernel;
 import io.grape.vectors.model.Metric;
 import java.io.IOException;
@@ -16,18 +18,15 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 
 /** Random histories against a map and a float64 brute force. */
 class PointStoreProperty {
-    @Property(tries = 25)
+    @SeededTest(cases = 25)
     void resultsEqualTheBruteForceAfterAnyHistory(
-            @ForAll @IntRange(min = 1, max = 70) int dimension,
-            @ForAll Metric metric,
-            @ForAll @IntRange(min = 1, max = 400) int operations,
-            @ForAll long seed)
+            @Range(min = 1, max = 70) int dimension,
+            Metric metric,
+            @Range(min = 1, max = 400) int operations,
+            long seed)
             throws IOException {
         Path directory = Files.createTempDirectory("store");
         try {

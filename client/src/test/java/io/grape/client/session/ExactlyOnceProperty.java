@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.Request;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 
 /** Whatever the network and the nodes do, each request has one outcome, and success means committed. */
 class ExactlyOnceProperty {
@@ -19,9 +18,9 @@ class ExactlyOnceProperty {
     private static final long DEADLINE_NS = 3_000 * MS;
     private static final long PATIENT_NS = 60_000 * MS;
 
-    @Property(tries = 60)
+    @SeededTest(cases = 60)
     void successMeansCommittedOnceAndEveryRequestHasOneOutcome(
-            @ForAll long seed, @ForAll @IntRange(min = 1, max = 64) int maxInFlight) {
+            long seed, @Range(min = 1, max = 64) int maxInFlight) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, maxInFlight, false);
         RandomGenerator random = cluster.random();
@@ -53,8 +52,8 @@ class ExactlyOnceProperty {
         checkCommitted(cluster, writes);
     }
 
-    @Property(tries = 3)
-    void aWholeWindowInFlightOutlivesItsLeader(@ForAll long seed) {
+    @SeededTest(cases = 3)
+    void aWholeWindowInFlightOutlivesItsLeader(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, WriteWindow.LENGTH, false);
         cluster.trouble = new SimulatedCluster.Trouble(200, 100, 200, 100, 50);
@@ -96,8 +95,8 @@ class ExactlyOnceProperty {
         }
     }
 
-    @Property(tries = 20)
-    void onceTroubleEndsEveryPatientWriteSucceeds(@ForAll long seed) {
+    @SeededTest(cases = 20)
+    void onceTroubleEndsEveryPatientWriteSucceeds(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, 32, false);
         cluster.trouble = new SimulatedCluster.Trouble(200, 100, 200, 100, 50);
@@ -117,8 +116,8 @@ class ExactlyOnceProperty {
         assertThat(cluster.committed).hasSize(writes.size());
     }
 
-    @Property(tries = 20)
-    void withoutTroubleNothingIsSentTwiceAndSequencesArriveInOrder(@ForAll long seed) {
+    @SeededTest(cases = 20)
+    void withoutTroubleNothingIsSentTwiceAndSequencesArriveInOrder(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, 16, false);
         int submitted = 0;

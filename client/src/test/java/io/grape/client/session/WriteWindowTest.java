@@ -3,10 +3,11 @@ package io.grape.client.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class WriteWindowTest {
@@ -64,13 +65,14 @@ class WriteWindowTest {
         return window.reserve(slot);
     }
 
-    @Property(tries = 200)
-    void acknowledgedThroughIsTheLastSequenceBeforeTheOldestUnanswered(@ForAll boolean[] assignOrAnswer) {
+    @SeededTest(cases = 200)
+    void acknowledgedThroughIsTheLastSequenceBeforeTheOldestUnanswered(@Range(max = 255) int steps, long seed) {
+        Random random = new Random(seed);
         WriteWindow window = new WriteWindow(1);
         Deque<Long> open = new ArrayDeque<>();
         boolean fromFront = false;
-        for (boolean assign : assignOrAnswer) {
-            if (assign && window.isOpen()) {
+        for (int step = 0; step < steps; step++) {
+            if (random.nextBoolean() && window.isOpen()) {
                 RequestSlot slot = new RequestSlot(0);
                 window.assign(slot);
                 assertThat(window.at(slot.sequence)).isSameAs(slot);

@@ -6,13 +6,12 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.request.Requests;
+import io.grape.platform.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 
 /**
  * Whatever is repeated, delayed and forgotten, no write is applied twice, and no client that keeps up is refused. The
@@ -48,8 +47,8 @@ class ExactlyOnceStateProperty {
         }
     }
 
-    @Property(tries = 150)
-    void noWriteIsAppliedTwiceAndReplicasAgree(@ForAll long seed) {
+    @SeededTest(cases = 150)
+    void noWriteIsAppliedTwiceAndReplicasAgree(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Answers answers = new Answers();
         Answers others = new Answers();

@@ -4,20 +4,17 @@ import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.RaftLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.ShrinkingMode;
+import java.util.Random;
 
 /** Whatever the groups do, and whenever the process dies, what was flushed comes back and nothing else. */
 class JournalProperty {
@@ -25,48 +22,46 @@ class JournalProperty {
     private static final Path DIRECTORY = Path.of("virtual");
 
     enum Kind {
-        APPEND,
-        TRUNCATE,
-        HARD_STATE,
-        COMPACT,
-        INSTALL,
-        FLUSH,
-        FORCE,
-        MAINTAIN,
-        RESTART
+        APPEND(12),
+        TRUNCATE(2),
+        HARD_STATE(4),
+        COMPACT(2),
+        INSTALL(1),
+        FLUSH(6),
+        FORCE(3),
+        MAINTAIN(3),
+        RESTART(1);
+
+        private final int weight;
+
+        Kind(int weight) {
+            this.weight = weight;
+        }
     }
 
     record Step(Kind kind, int group, int size) {}
 
-    @Provide
-    Arbitrary<Step> steps() {
-        Arbitrary<Kind> kinds = Arbitraries.frequency(
-                net.jqwik.api.Tuple.of(12, Kind.APPEND),
-                net.jqwik.api.Tuple.of(2, Kind.TRUNCATE),
-                net.jqwik.api.Tuple.of(4, Kind.HARD_STATE),
-                net.jqwik.api.Tuple.of(2, Kind.COMPACT),
-                net.jqwik.api.Tuple.of(1, Kind.INSTALL),
-                net.jqwik.api.Tuple.of(6, Kind.FLUSH),
-                net.jqwik.api.Tuple.of(3, Kind.FORCE),
-                net.jqwik.api.Tuple.of(3, Kind.MAINTAIN),
-                net.jqwik.api.Tuple.of(1, Kind.RESTART));
-        return Combinators.combine(
-                        kinds,
-                        Arbitraries.integers().between(0, GROUPS - 1),
-                        Arbitraries.integers().between(0, 400))
-                .as(Step::new);
+    private static List<Step> randomSteps(int count, Random random) {
+        List<Kind> kinds = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            kinds.addAll(Collections.nCopies(kind.weight, kind));
+        }
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int size = random.nextInt(random.nextInt(4) == 0 ? 8 : 401);
+            steps.add(new Step(kinds.get(random.nextInt(kinds.size())), random.nextInt(GROUPS), size));
+        }
+        return steps;
     }
 
-    @Property(tries = 300, shrinking = ShrinkingMode.BOUNDED)
-    void whatWasFlushedComesBackAndNothingElse(
-            @ForAll JournalBackEnd backEnd,
-            @ForAll @net.jqwik.api.constraints.Size(max = 400) List<@net.jqwik.api.From("steps") Step> steps) {
+    @SeededTest(cases = 300)
+    void whatWasFlushedComesBackAndNothingElse(JournalBackEnd backEnd, @Range(max = 400) int stepCount, long seed) {
         VirtualFiles files = new VirtualFiles();
         JournalConfig config = Journals.small(DIRECTORY, backEnd).withMaxAmplification(2);
         Map<Integer, Model> staged = models();
         Map<Integer, Model> flushed = models();
         Journal journal = Journal.open(config, files);
-        for (Step step : steps) {
+        for (Step step : randomSteps(stepCount, new Random(seed))) {
             Model model = staged.get(step.group());
             GroupLog log = journal.group(step.group());
             switch (step.kind()) {

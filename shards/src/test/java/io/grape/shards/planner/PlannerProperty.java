@@ -2,6 +2,7 @@ package io.grape.shards.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.SeededTest;
 import io.grape.shards.table.NodeSpec;
 import io.grape.shards.table.Placement;
 import io.grape.shards.table.TableFill;
@@ -10,12 +11,10 @@ import io.grape.shards.table.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 
 class PlannerProperty {
-    @Property(tries = 100, seed = "4")
-    void anyPlacementBecomesWellFormedAndMeetsItsQuotas(@ForAll long seed) {
+    @SeededTest(cases = 100)
+    void anyPlacementBecomesWellFormedAndMeetsItsQuotas(long seed) {
         Random random = new Random(seed);
         Topology before = TableFillProperty.topology(random);
         Topology after = TableFillProperty.topology(random);
@@ -26,13 +25,13 @@ class PlannerProperty {
         assertMeetsQuotas(after, placed, plan);
     }
 
-    @Property(tries = 60, seed = "5")
-    void equalInputGivesAnEqualPlan(@ForAll long seed) {
+    @SeededTest(cases = 60)
+    void equalInputGivesAnEqualPlan(long seed) {
         assertThat(arbitraryPlan(seed)).isEqualTo(arbitraryPlan(seed));
     }
 
-    @Property(tries = 60, seed = "6")
-    void aPlanIsCompleteAfterWhichThereIsNothingToDo(@ForAll long seed) {
+    @SeededTest(cases = 60)
+    void aPlanIsCompleteAfterWhichThereIsNothingToDo(long seed) {
         Random random = new Random(seed);
         Topology topology = TableFillProperty.topology(random);
         Placement placed = TableFill.fill(TableFillProperty.topology(random), 128, 3);
@@ -42,8 +41,8 @@ class PlannerProperty {
         assertThat(second.transfers()).isEmpty();
     }
 
-    @Property(tries = 60, seed = "7")
-    void theMovesLeadFromThePlacementBeforeToTheOneAfter(@ForAll long seed) {
+    @SeededTest(cases = 60)
+    void theMovesLeadFromThePlacementBeforeToTheOneAfter(long seed) {
         Random random = new Random(seed);
         Topology topology = TableFillProperty.topology(random);
         Placement placed = TableFill.fill(TableFillProperty.topology(random), 64, 3);
@@ -65,8 +64,8 @@ class PlannerProperty {
         }
     }
 
-    @Property(tries = 60, seed = "8")
-    void withoutZonesNothingMovesThatNeedNot(@ForAll long seed) {
+    @SeededTest(cases = 60)
+    void withoutZonesNothingMovesThatNeedNot(long seed) {
         Random random = new Random(seed);
         int nodes = 4 + random.nextInt(20);
         List<NodeSpec> specs = new ArrayList<>();

@@ -2,6 +2,8 @@ package io.grape.shards.rebalance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.handoff.MigrationTable;
@@ -11,11 +13,8 @@ import io.grape.shards.planner.UnitStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 
 /** A plan is carried out to its end by whoever looks, whatever fails on the way. */
 class RebalanceRunProperty {
@@ -36,9 +35,9 @@ class RebalanceRunProperty {
         return new ShardTable(1, owners, epochs, all);
     }
 
-    @Property(tries = 200)
+    @SeededTest(cases = 200)
     void everyMoveIsDoneOrGivenUpAndNeverTooManyGoOnAtATime(
-            @ForAll @IntRange(min = 2, max = 7) int groups, @ForAll long seed) {
+            @Range(min = 2, max = 7) int groups, long seed) {
         Random random = new Random(seed);
         ShardTable table = table(random, groups);
         List<Integer> ids = new ArrayList<>();
@@ -94,8 +93,8 @@ class RebalanceRunProperty {
         return read;
     }
 
-    @Property(tries = 50)
-    void aPausedPlanBeginsNothingAndOneThatIsNotTheNextChangesNothing(@ForAll long seed) {
+    @SeededTest(cases = 50)
+    void aPausedPlanBeginsNothingAndOneThatIsNotTheNextChangesNothing(long seed) {
         ShardTable table = table(new Random(seed), 2);
         RebalanceState state = new RebalanceState();
         List<RunMove> moves = List.of(new RunMove(0, table.groupOf(0), 3 - table.groupOf(0), MoveReason.COUNT, 7, 1));
@@ -119,7 +118,7 @@ class RebalanceRunProperty {
     }
 
     /** Nothing can be moved to such a group, and no other plan is made until this one is over. */
-    @Example
+    @Test
     void aMoveToAGroupThatHasLeftTheTableIsGivenUp() {
         ShardTable one = table(new Random(1), 1);
         ShardTable two = one.withGroups(table(new Random(1), 2).groups());
@@ -135,7 +134,7 @@ class RebalanceRunProperty {
     }
 
     /** It would have to hand the shard on at once, and its node is not empty before. */
-    @Example
+    @Test
     void aMoveToAGroupThatRetiresIsGivenUpUnlessItHasBegun() {
         ShardTable table =
                 table(new Random(1), 1).withGroups(table(new Random(1), 2).groups());
@@ -151,7 +150,7 @@ class RebalanceRunProperty {
     }
 
     /** Copies lie on the heap of their new owner until they are whole. */
-    @Example
+    @Test
     void largeShardsGoOneAfterTheOtherHoweverManyMayMove() {
         ShardTable table =
                 table(new Random(1), 1).withGroups(table(new Random(1), 2).groups());
@@ -179,8 +178,8 @@ class RebalanceRunProperty {
                 .containsExactly(moves.get(1), moves.get(3));
     }
 
-    @Property(tries = 20)
-    void numbersAndNamesGoTogether(@ForAll @IntRange(min = 0, max = 3) int number) {
+    @SeededTest(cases = 20)
+    void numbersAndNamesGoTogether(@Range(min = 0, max = 3) int number) {
         assertThat(RebalanceState.numberOf(RebalanceState.reasonOf(number))).isEqualTo(number);
         assertThat(MoveState.of(number).number()).isEqualTo(number);
         assertThat(MoveState.of(number + 4)).isEqualTo(MoveState.GIVEN_UP);

@@ -2,15 +2,14 @@ package io.grape.shards.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.SeededTest;
 import java.util.Arrays;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class QuotasProperty {
-    @Property(tries = 2000, seed = "1")
-    void quotasAddUpRespectCapsAndAreSharesRoundedDownOrUp(@ForAll long seed) {
+    @SeededTest(cases = 2000)
+    void quotasAddUpRespectCapsAndAreSharesRoundedDownOrUp(long seed) {
         Random random = new Random(seed);
         int takers = 1 + random.nextInt(20);
         double[] weights = random.doubles(takers, 0.1, 4).toArray();

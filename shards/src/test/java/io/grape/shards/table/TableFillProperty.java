@@ -4,19 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
+import io.grape.platform.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 public class TableFillProperty {
-    @Property(tries = 150, seed = "2")
-    void quotasHoldAndReplicasAreOnDistinctNodesAndZones(@ForAll long seed) {
+    @SeededTest(cases = 150)
+    void quotasHoldAndReplicasAreOnDistinctNodesAndZones(long seed) {
         Random random = new Random(seed);
         Topology topology = topology(random);
         int units = 1 << random.nextInt(9);
@@ -27,8 +26,8 @@ public class TableFillProperty {
         assertThat(held(topology, placement)).containsExactly(quotas);
     }
 
-    @Property(tries = 50, seed = "3")
-    void theOrderInWhichNodesAreNamedDoesNotMatter(@ForAll long seed) {
+    @SeededTest(cases = 50)
+    void theOrderInWhichNodesAreNamedDoesNotMatter(long seed) {
         Random random = new Random(seed);
         Topology topology = topology(random);
         List<NodeSpec> shuffled = new ArrayList<>(topology.nodes());

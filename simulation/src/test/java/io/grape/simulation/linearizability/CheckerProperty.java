@@ -2,31 +2,30 @@ package io.grape.simulation.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.simulation.linearizability.CheckReport.Verdict;
 import io.grape.simulation.linearizability.history.History;
 import java.util.SplittableRandom;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
 
 class CheckerProperty {
     private static final LinearizabilityChecker CHECKER = new LinearizabilityChecker();
 
-    @Property(tries = 500)
+    @SeededTest(cases = 500)
     void whatARealRegisterDidIsAccepted(
-            @ForAll long seed,
-            @ForAll @IntRange(min = 1, max = 8) int clients,
-            @ForAll @IntRange(min = 1, max = 40) int values) {
+            long seed,
+            @Range(min = 1, max = 8) int clients,
+            @Range(min = 1, max = 40) int values) {
         History history = new RandomHistories(new SplittableRandom(seed), values).run(60, clients);
         assertThat(CHECKER.check(history))
                 .satisfies(report ->
                         assertThat(report.verdict()).as(report::toString).isEqualTo(Verdict.LINEARIZABLE));
     }
 
-    @Property(tries = 3_000)
+    @SeededTest(cases = 3_000)
     void theCheckerAndBruteForceAgreeOnMutatedHistories(
-            @ForAll long seed, @ForAll @IntRange(min = 1, max = 3) int mutations) {
+            long seed, @Range(min = 1, max = 3) int mutations) {
         History history = mutated(seed, mutations);
         CheckReport report = CHECKER.check(history);
         assertThat(report.isLinearizable())
@@ -34,8 +33,8 @@ class CheckerProperty {
                 .isEqualTo(new BruteForce(history).isLinearizable());
     }
 
-    @Property(tries = 1_000)
-    void theCheckerAndBruteForceAgreeWhenPositionsAreLowerBounds(@ForAll long seed) {
+    @SeededTest(cases = 1_000)
+    void theCheckerAndBruteForceAgreeWhenPositionsAreLowerBounds(long seed) {
         History history =
                 new History(History.Positions.AT_LEAST, mutated(seed, 2).operations());
         CheckReport report = CHECKER.check(history);
@@ -44,7 +43,7 @@ class CheckerProperty {
                 .isEqualTo(new BruteForce(history).isLinearizable());
     }
 
-    @Example
+    @Test
     void bothKindsOfHistoriesAreAmongTheMutatedOnes() {
         int good = 0;
         for (long seed = 0; seed < 1_000; seed++) {

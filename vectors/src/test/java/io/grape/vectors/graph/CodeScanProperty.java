@@ -3,6 +3,8 @@ package io.grape.vectors.graph;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.vectors.segment.DiskBudget;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -13,9 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 /** Rotation, codes and the scan of codes, against the formulas in float64. */
@@ -54,8 +53,8 @@ class CodeScanProperty {
         assertThat(new NodeLayout(384, 16).levelOffset()).isEqualTo(64);
     }
 
-    @Property(tries = 60)
-    void theRotationKeepsLengthsAndAngles(@ForAll @IntRange(min = 1, max = 300) int quarter, @ForAll long seed) {
+    @SeededTest(cases = 60)
+    void theRotationKeepsLengthsAndAngles(@Range(min = 1, max = 300) int quarter, long seed) {
         int dimension = 4 * quarter;
         Random random = new Random(seed);
         Rotation rotation = new Rotation(dimension, seed);
@@ -69,9 +68,9 @@ class CodeScanProperty {
         assertThat(dot(a, b)).isCloseTo(before, within(1e-4 * dimension));
     }
 
-    @Property(tries = 25)
+    @SeededTest(cases = 25)
     void theScanEqualsItsFormulaAndEstimatesWithoutBias(
-            @ForAll @IntRange(min = 1, max = 1200) int dimension, @ForAll long seed) throws IOException {
+            @Range(min = 1, max = 1200) int dimension, long seed) throws IOException {
         Random random = new Random(seed);
         int length = new NodeLayout(dimension, 64).paddedDimension();
         float[][] vectors = new float[NODES][];
@@ -96,9 +95,9 @@ class CodeScanProperty {
         }
     }
 
-    @Property(tries = 25)
+    @SeededTest(cases = 25)
     void signsBoundMostDistancesFromBelowAndLetTheNearThrough(
-            @ForAll @IntRange(min = 113, max = 1200) int dimension, @ForAll long seed) throws IOException {
+            @Range(min = 113, max = 1200) int dimension, long seed) throws IOException {
         NodeLayout layout = new NodeLayout(dimension, 64);
         Random random = new Random(seed);
         float[] query = gaussian(random, layout.paddedDimension());

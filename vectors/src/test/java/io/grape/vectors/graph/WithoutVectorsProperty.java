@@ -2,6 +2,8 @@ package io.grape.vectors.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.segment.AddressSpace;
 import io.grape.vectors.segment.DiskBudget;
@@ -13,16 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.Supplier;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 
 /** What a process does before it has the Vector API gives the numbers that it gives with it. */
 class WithoutVectorsProperty {
     private static final int NODES = 32;
 
-    @Property(tries = 40)
-    void aRotationIsTheSame(@ForAll @IntRange(min = 1, max = 300) int quarter, @ForAll long seed) {
+    @SeededTest(cases = 40)
+    void aRotationIsTheSame(@Range(min = 1, max = 300) int quarter, long seed) {
         Rotation rotation = new Rotation(4 * quarter, seed);
         float[] vector = gaussian(new Random(seed), 4 * quarter);
         float[] rotated = vector.clone();
@@ -36,8 +35,8 @@ class WithoutVectorsProperty {
     }
 
     /** Codes of up to 112 components have no signs; longer ones have. */
-    @Property(tries = 40)
-    void estimatesAndBoundsAreTheSame(@ForAll @IntRange(min = 1, max = 1200) int dimension, @ForAll long seed)
+    @SeededTest(cases = 40)
+    void estimatesAndBoundsAreTheSame(@Range(min = 1, max = 1200) int dimension, long seed)
             throws IOException {
         NodeLayout layout = new NodeLayout(dimension, 64);
         Random random = new Random(seed);
@@ -69,8 +68,8 @@ class WithoutVectorsProperty {
         }
     }
 
-    @Property(tries = 40)
-    void distancesOfRowsAreTheSame(@ForAll @IntRange(min = 1, max = 40) int lines, @ForAll long seed) {
+    @SeededTest(cases = 40)
+    void distancesOfRowsAreTheSame(@Range(min = 1, max = 40) int lines, long seed) {
         Random random = new Random(seed);
         int bytes = 64 * lines;
         try (Arena arena = Arena.ofConfined()) {

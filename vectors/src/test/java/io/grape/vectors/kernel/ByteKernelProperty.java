@@ -2,13 +2,12 @@ package io.grape.vectors.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 /** Kernels of whole numbers must give the numbers of the scalar reference, not nearly those. */
@@ -16,8 +15,8 @@ class ByteKernelProperty {
     private static final int ROWS = 8;
     private static final int BLOCKS = 3;
 
-    @Property(tries = 60)
-    void simdAndScalarProductsOfBytesAreEqual(@ForAll @IntRange(min = 1, max = 4096) int dimension, @ForAll long seed) {
+    @SeededTest(cases = 60)
+    void simdAndScalarProductsOfBytesAreEqual(@Range(min = 1, max = 4096) int dimension, long seed) {
         Random random = new Random(seed);
         compareBytes(dimension, () -> random.nextInt(255) - 127);
     }
@@ -54,9 +53,9 @@ class ByteKernelProperty {
         }
     }
 
-    @Property(tries = 60)
+    @SeededTest(cases = 60)
     void simdAndScalarSumsOfBitsAreEqualAndNearTheTruth(
-            @ForAll @IntRange(min = 1, max = 2048) int dimension, @ForAll long seed) {
+            @Range(min = 1, max = 2048) int dimension, long seed) {
         Random random = new Random(seed);
         float[] query = new float[dimension];
         for (int i = 0; i < dimension; i++) {

@@ -3,14 +3,13 @@ package io.grape.vectors.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 /** The SIMD kernel against the scalar reference and against float64. */
@@ -22,19 +21,19 @@ class KernelProperty {
     private final DistanceKernel simd = new PanamaKernel();
     private final DistanceKernel lanes = new LaneKernel();
 
-    @Property(tries = 150)
-    void simdAndScalarAgreeOnEveryDimension(@ForAll @IntRange(min = 1, max = 4096) int dimension, @ForAll long seed) {
+    @SeededTest(cases = 150)
+    void simdAndScalarAgreeOnEveryDimension(@Range(min = 1, max = 4096) int dimension, long seed) {
         compare(dimension, seed, 1f);
     }
 
-    @Property(tries = 30)
-    void simdAndScalarAgreeOnDenormals(@ForAll @IntRange(min = 1, max = 300) int dimension, @ForAll long seed) {
+    @SeededTest(cases = 30)
+    void simdAndScalarAgreeOnDenormals(@Range(min = 1, max = 300) int dimension, long seed) {
         compare(dimension, seed, 1e-22f);
         compare(dimension, seed, Float.MIN_NORMAL);
     }
 
-    @Property(tries = 30)
-    void simdAndScalarAgreeOnLargeValues(@ForAll @IntRange(min = 1, max = 300) int dimension, @ForAll long seed) {
+    @SeededTest(cases = 30)
+    void simdAndScalarAgreeOnLargeValues(@Range(min = 1, max = 300) int dimension, long seed) {
         compare(dimension, seed, 1e16f);
     }
 

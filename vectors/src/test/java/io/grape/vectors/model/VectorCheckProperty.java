@@ -3,11 +3,10 @@ package io.grape.vectors.model;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Vectors are summed up in pieces, and one check is used for vectors of any length. */
@@ -15,12 +14,12 @@ class VectorCheckProperty {
     private final VectorCheck check = new VectorCheck();
 
     /** Replicas store the reciprocal of it, so the order of the additions is part of the format. */
-    @Property(tries = 300)
+    @SeededTest(cases = 300)
     void aNormIsFourSumsInIndexOrderToTheLastBit(
-            @ForAll @IntRange(min = 1, max = 1_100) int dimension,
-            @ForAll @IntRange(max = 9) int offset,
-            @ForAll boolean isDirect,
-            @ForAll long seed) {
+            @Range(min = 1, max = 1_100) int dimension,
+            @Range(max = 9) int offset,
+            boolean isDirect,
+            long seed) {
         int bytes = offset + dimension * Float.BYTES;
         UnsafeBuffer vector =
                 new UnsafeBuffer(isDirect ? ByteBuffer.allocateDirect(bytes) : ByteBuffer.allocate(bytes));
@@ -35,9 +34,9 @@ class VectorCheckProperty {
         assertThat(check.squaredNorm(vector, offset, dimension)).isEqualTo((sums[0] + sums[1]) + (sums[2] + sums[3]));
     }
 
-    @Property(tries = 300)
+    @SeededTest(cases = 300)
     void aNanIsFoundWhereverItIsAndSpoilsNoOtherVector(
-            @ForAll @IntRange(min = 2, max = 1_100) int dimension, @ForAll long seed) {
+            @Range(min = 2, max = 1_100) int dimension, long seed) {
         UnsafeBuffer vector = new UnsafeBuffer(new byte[dimension * Float.BYTES]);
         int place = new Random(seed).nextInt(1, dimension);
         vector.putFloat(place * Float.BYTES, Float.NaN, LITTLE_ENDIAN);
