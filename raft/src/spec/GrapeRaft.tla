@@ -1,50 +1,48 @@
 ----------------------------- MODULE GrapeRaft -----------------------------
 (***************************************************************************)
-(* The consensus that package io.grape.raft.core builds, for one group:    *)
-(* elections with or without pre-vote, replication, commit, joint          *)
-(* membership with learners, leadership transfer; and the disk under it,   *)
-(* which is written behind the back of the replica.                        *)
+(* One Raft group as implemented by io.grape.raft.core: elections with     *)
+(* optional pre-vote, replication, commit, joint consensus, learners and   *)
+(* leadership transfer. README.md maps the actions to Java classes.        *)
 (*                                                                         *)
-(* What differs from the paper is the disk.  Term, vote and log are        *)
-(* changed in memory at once and staged as operations of a journal.  The   *)
-(* journal becomes durable later, in order and in portions; a crash keeps  *)
-(* what is durable and any number of the next operations.  A message that  *)
-(* claims something of the disk waits in an outbox until all that was      *)
-(* staged before it is durable.                                            *)
+(* Unlike in the Raft paper, disk writes are asynchronous. Term, vote and  *)
+(* log change in memory and are staged as journal operations, which become *)
+(* durable later and in order. A crash preserves the durable operations    *)
+(* and any prefix of the staged ones. A message that depends on durable    *)
+(* state waits in an outbox until all earlier operations are durable.      *)
 (*                                                                         *)
-(* The network is a set: what was ever sent can be received at any time,   *)
-(* any number of times, in any order, or never.                            *)
+(* The network is the set of all messages sent. Each can be received any   *)
+(* number of times, in any order, or never.                                *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets, Sequences
 
 CONSTANTS
-    Node,           \* all nodes, members or not
-    Nil,            \* nobody
-    FirstVoters,    \* the voters before any configuration entry
-    Command,        \* what clients may ask for
-    Target,         \* memberships that an operator may ask for: records of Members
-    Feature,        \* optional behaviour: see below
-    Bug             \* rules to break: {} but in the tests of this specification
+    Node,           \* all nodes, including non-members
+    Nil,            \* no node
+    FirstVoters,    \* the initial voters
+    Command,        \* commands that clients may propose
+    Target,         \* configurations that an operator may request, as Members records
+    Feature,        \* enabled optional behaviours, listed below
+    Bug             \* injected bugs; empty except in mutation tests
 
-(* "preVote"     an election begins with a pre-vote                        *)
-(* "transfer"    a leader may ask a voter to stand                         *)
-(* "refuse"      a vote may be refused that could be given                 *)
-(* "stepDown"    a leader or candidate may give up by itself               *)
-(* "commitHint"  the commit index is written along with entries            *)
-(* "split"       the disk forces some of the staged operations only        *)
-(* "courtesy"    refusals are sent; they claim nothing, and may be lost    *)
-(* "frames"      heartbeats travel without a place in the log              *)
+(* "preVote"     an election starts with a pre-vote                        *)
+(* "transfer"    a leader may transfer leadership to a voter               *)
+(* "refuse"      a voter may reject a valid vote request                   *)
+(* "stepDown"    a leader or candidate may step down at any time           *)
+(* "commitHint"  the commit index is persisted with entries                *)
+(* "split"       a sync may cover only a prefix of the staged operations   *)
+(* "courtesy"    rejections are sent, without waiting for the disk         *)
+(* "frames"      coalesced heartbeats are sent separately from appends     *)
 ASSUME Feature \subseteq {"preVote", "transfer", "refuse", "stepDown", "commitHint", "split", "courtesy", "frames"}
 ASSUME FirstVoters \subseteq Node
 
 VARIABLES
-    replica,        \* what each process holds in memory
-    disk,           \* what each disk holds for certain
-    staged,         \* journal operations on their way to the disk
-    outbox,         \* messages that wait for the disk
-    network,        \* messages that were sent
-    elected,        \* history: <<term, leader>>
-    decided         \* history: the entries that were ever committed
+    replica,        \* in-memory state of each node
+    disk,           \* durable state of each node
+    staged,         \* journal operations that are not yet durable
+    outbox,         \* messages waiting for staged operations to become durable
+    network,        \* all messages sent
+    elected,        \* history variable: <<term, leader>> pairs
+    decided         \* history variable: all entries ever committed
 
 vars == <<replica, disk, staged, outbox, network, elected, decided>>
 
@@ -82,7 +80,7 @@ TimeoutNow(from, to, t) ==
     [type |-> "timeoutNow", from |-> from, to |-> to, term |-> t]
 
 ----------------------------------------------------------------------------
-(* Functions of a log *)
+(* Log operators *)
 
 Min(a, b) == IF a < b THEN a ELSE b
 Max(a, b) == IF a > b THEN a ELSE b
@@ -94,7 +92,7 @@ IsPrefix(a, b) == Len(a) <= Len(b) /\ SubSeq(b, 1, Len(a)) = a
 
 FirstMembers(n) == IF n \in FirstVoters THEN Members(FirstVoters, {}, {}) ELSE Nobody
 
-(* A configuration is in force from the moment it is in the log, committed or not. *)
+(* A configuration takes effect when it is appended, even before it commits. *)
 Configurations(log, index) == {i \in 1..index : log[i].kind = "configuration"}
 MembersAt(n, log, index) ==
     LET c == Configurations(log, index)
@@ -108,13 +106,13 @@ Voters(m) == m.voters \cup m.outgoing
 All(m) == m.voters \cup m.outgoing \cup m.learners
 IsJoint(m) == m.outgoing # {}
 Majority(of, s) == 2 * Cardinality(of \cap s) > Cardinality(of)
-(* Both halves of a joint configuration must agree. *)
+(* A joint configuration requires a majority of both the old and the new voters. *)
 Quorum(m, s) ==
     /\ IF "noQuorum" \in Bug THEN m.voters \cap s # {} ELSE Majority(m.voters, s)
     /\ m.outgoing # {} => Majority(m.outgoing, s)
 
 ----------------------------------------------------------------------------
-(* The disk *)
+(* Disk *)
 
 Apply(image, operation) ==
     CASE operation.op = "hard" ->
@@ -128,7 +126,7 @@ ApplyAll(image, operations) ==
 
 Stage(n, operations) == staged' = [staged EXCEPT ![n] = @ \o operations]
 
-(* Sends some messages now and others once all that is staged by then is durable; staged' must be known. *)
+(* Sends some messages now and holds others until the staged operations are durable. staged' must already be defined. *)
 Send(n, now, onceDurable) ==
     LET after == Len(staged'[n])
         waiting == {[after |-> after, message |-> m] : m \in onceDurable \ network}
@@ -137,7 +135,7 @@ Send(n, now, onceDurable) ==
 
 Courtesy(message) == IF "courtesy" \in Feature THEN {message} ELSE {}
 
-(* Where a reply belongs that the rule wants to wait for the disk. *)
+(* Holds a message until the staged operations are durable, unless the given bug is injected. *)
 SendOnceDurable(n, bug, messages) ==
     IF bug \in Bug THEN Send(n, messages, {}) ELSE Send(n, {}, messages)
 
@@ -152,7 +150,7 @@ RaiseOperations(s, t) == IF t > s.term THEN <<Hard(t, Nil, s.commit)>> ELSE <<>>
 
 Become(n, s) == replica' = [replica EXCEPT ![n] = s]
 
-(* Appends to the history what is committed for the first time. *)
+(* Records newly committed entries in the history. *)
 Decide(s) ==
     decided' = IF s.commit > Len(decided)
                THEN decided \o SubSeq(s.log, Len(decided) + 1, s.commit)
@@ -162,7 +160,7 @@ UpToDate(s, lastTerm, lastIndex) ==
     \/ lastTerm > LastTerm(s.log)
     \/ lastTerm = LastTerm(s.log) /\ lastIndex >= Len(s.log)
 
-(* Who votes; or who lost its vote by a change that is not committed here. *)
+(* A node may campaign if it is a voter, or if the change that removed it is not yet committed locally. *)
 MaySeekElection(n) ==
     \/ n \in Voters(InForce(n))
     \/ n \in Voters(MembersAt(n, replica[n].log, replica[n].commit))
@@ -183,7 +181,7 @@ Init ==
 Requests(n, s, t, pre, transfer) ==
     {VoteRequest(n, p, t, LastTerm(s.log), Len(s.log), pre, transfer) : p \in Voters(InForce(n)) \ {n}}
 
-(* Asks who would vote.  No term rises and nothing is staged. *)
+(* Starts a pre-vote. The term does not change and nothing is staged. *)
 BecomePreCandidate(n) ==
     LET s == replica[n] IN
     /\ "preVote" \in Feature
@@ -206,7 +204,7 @@ BecomeCandidate(n, transfer) ==
     /\ SendOnceDurable(n, "requestBeforeDurable", Requests(n, s, s.term + 1, FALSE, transfer))
     /\ UNCHANGED <<disk, elected, decided>>
 
-(* A no-op begins the term; nothing is assumed of any peer. *)
+(* A new leader appends a no-op entry and resets the progress of all peers. *)
 BecomeLeader(n) ==
     LET s == replica[n]
         noOp == NoOp(s.term)
@@ -218,7 +216,7 @@ BecomeLeader(n) ==
     /\ elected' = elected \cup {<<s.term, n>>}
     /\ UNCHANGED <<disk, outbox, network, decided>>
 
-(* Hears no quorum, lost the election, or is no voter any more. *)
+(* Models a lost quorum, a lost election, or removal from the voters. *)
 StepDown(n) ==
     /\ "stepDown" \in Feature
     /\ replica[n].role # "follower"
@@ -233,7 +231,7 @@ HandlePreVoteRequest(n, m) ==
     /\ network' = network \cup {reply}
     /\ UNCHANGED <<replica, disk, staged, outbox, elected, decided>>
 
-(* Gives or refuses a vote; a refusal claims nothing of the disk. *)
+(* Grants or rejects a vote. A rejection does not wait for the disk. *)
 AnswerVoteRequest(n, m, granted) ==
     LET s == Raised(replica[n], m.term)
         voted == IF granted THEN [s EXCEPT !.vote = m.from] ELSE s
@@ -252,7 +250,7 @@ MayVote(s, m) ==
 
 HandleVoteRequest(n, m) == AnswerVoteRequest(n, m, MayVote(Raised(replica[n], m.term), m))
 
-(* The code refuses where it knows the leader of the term. *)
+(* The implementation also rejects a vote when it knows the leader of the term. *)
 RefuseVote(n, m) == "refuse" \in Feature /\ AnswerVoteRequest(n, m, FALSE)
 
 HandleVoteReply(n, m) ==
@@ -283,13 +281,13 @@ ClientRequest(n, command) ==
     /\ replica[n].role = "leader"
     /\ AppendAsLeader(n, Entry(replica[n].term, "command", command, Nobody))
 
-(* A crash must not let this node lead the term again with other entries.  With other voters this holds anyway, *)
-(* because they are asked only once the own vote is durable; a sole voter has to wait for it.                   *)
+(* A leader's own vote must be durable, or it could lead the same term with different entries after a crash. *)
+(* Vote requests already wait for that, so only a single voter needs this explicit check. *)
 OwnVoteIsDurable(n) ==
     \/ disk[n].term = replica[n].term /\ disk[n].vote = n
     \/ "soleVoterSendsEarly" \in Bug
 
-(* To any member, from any place of the log, as often as it likes; a model may want less of it. *)
+(* A leader may send any part of its log to any member, repeatedly. Models may restrict this. *)
 MaySend(n, p, prevIndex, count) == TRUE
 SendAppend(n, p, prevIndex, count) ==
     LET s == replica[n] IN
@@ -308,7 +306,7 @@ HandleStaleAppend(n, m) ==
     /\ network' = network \cup Courtesy(AppendReply(n, m.from, replica[n].term, "stale", 0))
     /\ UNCHANGED <<replica, disk, staged, outbox, elected, decided>>
 
-(* The first entry of the message that the log holds differently; 0 if there is none. *)
+(* The first entry of the message that conflicts with the log, or 0 if there is none. *)
 FirstConflict(log, m) ==
     LET c == {i \in 1..Len(m.entries) :
                 /\ m.prevIndex + i <= Len(log)
@@ -356,8 +354,8 @@ HandleAppendReply(n, m) ==
             /\ UNCHANGED staged
     /\ UNCHANGED <<disk, outbox, network, elected, decided>>
 
-(* A heartbeat that many groups share a frame for: it names a committed entry, and the peer commits as far if it holds *)
-(* that very entry.  The answer claims nothing of the disk; so does a peer that speaks up unasked.                    *)
+(* A coalesced heartbeat identifies a committed entry. A follower that has the same entry commits up to it. *)
+(* Heartbeat responses, including unsolicited ones, do not wait for the disk. *)
 SendHeartbeat(n, p, index) ==
     LET s == replica[n] IN
     /\ "frames" \in Feature
@@ -397,7 +395,7 @@ HandleHeartbeatAnswer(n, m) ==
     /\ Stage(n, RaiseOperations(s, m.term))
     /\ UNCHANGED <<disk, outbox, network, elected, decided>>
 
-(* Who is known to hold the leader's log up to index on its disk; the leader itself is no exception. *)
+(* The nodes known to have the leader's log durable up to index. The leader is subject to the same condition. *)
 Holders(n, index) ==
     LET s == replica[n]
         own == IF "countUnforced" \in Bug THEN Len(s.log) ELSE s.durable
@@ -443,7 +441,7 @@ LeaveJoint(n) ==
     /\ ConfigurationIndex(s.log) <= s.commit
     /\ AppendAsLeader(n, Entry(s.term, "configuration", 0, Members(now.voters, {}, now.learners)))
 
-(* An election is safe whoever asks for it; the target ought to hold the whole log. *)
+(* Leadership transfer. The target should be up to date, but safety does not depend on it. *)
 AskToStand(n, p) ==
     LET s == replica[n] IN
     /\ "transfer" \in Feature
@@ -463,8 +461,8 @@ StageCommit(n) ==
     /\ Stage(n, <<Hard(s.term, s.vote, s.commit)>>)
     /\ UNCHANGED <<replica, disk, outbox, network, elected, decided>>
 
-(* The first operations become durable; what waited for them is sent; the replica is told (term, index) of the *)
-(* last entry that the disk now holds, and believes it only if its log still holds that very entry.            *)
+(* Syncs a prefix of the staged operations and sends the messages that waited for it. The replica advances its *)
+(* durable index only if its log still contains the last durable entry, compared by term and index. *)
 Force(n, count) ==
     LET s == replica[n]
         image == ApplyAll(disk[n], SubSeq(staged[n], 1, count))
@@ -479,7 +477,7 @@ Force(n, count) ==
     /\ Become(n, IF stands /\ index > s.durable THEN [s EXCEPT !.durable = index] ELSE s)
     /\ UNCHANGED <<elected, decided>>
 
-(* A crash and the start after it: the disk kept some of what was not forced. *)
+(* A crash and restart. Any prefix of the unsynced operations may survive. *)
 Restart(n, survivors) ==
     LET image == ApplyAll(disk[n], SubSeq(staged[n], 1, survivors)) IN
     /\ survivors \in 0..Len(staged[n])
@@ -528,17 +526,17 @@ Next == Work \/ Crash
 Spec == Init /\ [][Next]_vars
 
 ----------------------------------------------------------------------------
-(* Safety.  Paper, figure 3. *)
+(* Safety properties; see figure 3 of the Raft paper. *)
 
-(* At most one leader a term, over all of history. *)
+(* At most one leader is ever elected per term. *)
 ElectionSafety == \A a, b \in elected : a[1] = b[1] => a[2] = b[2]
 
-(* One vote a term, as seen by the candidates. *)
+(* A node grants its vote to at most one candidate per term. *)
 OneVotePerTerm ==
     \A a, b \in {m \in network : m.type = "voteReply" /\ m.granted /\ ~m.pre} :
         a.from = b.from /\ a.term = b.term => a.to = b.to
 
-(* Logs that agree at an index agree up to it; those on the disks too. *)
+(* Logs that match at an index match at all earlier indexes, in memory and on disk. *)
 Matching(a, b) ==
     \A i \in 1..Min(Len(a), Len(b)) : a[i].term = b[i].term => SubSeq(a, 1, i) = SubSeq(b, 1, i)
 LogMatching ==
@@ -546,39 +544,39 @@ LogMatching ==
         /\ n # p => Matching(replica[n].log, replica[p].log)
         /\ Matching(replica[n].log, disk[p].log)
 
-(* The newest leader holds everything that was ever committed. *)
+(* The latest leader has every committed entry. *)
 LeaderCompleteness ==
     \A n \in Node :
         replica[n].role = "leader" /\ (\A e \in elected : e[1] <= replica[n].term)
             => IsPrefix(decided, replica[n].log)
 
-(* Whatever is applied at an index is the same everywhere and for ever. *)
+(* All nodes apply the same entry at a given index. *)
 StateMachineSafety ==
     \A n \in Node :
         /\ replica[n].commit <= Len(replica[n].log)
         /\ LET applied == SubSeq(replica[n].log, 1, replica[n].commit)
            IN  IsPrefix(applied, decided)
 
-(* A leader knows of its own log what is true of its disk, as far as it may count it: entries of its term. *)
+(* Entries of the current term that a leader considers durable are on its disk. *)
 LeaderKnowsItsDisk ==
     \A n \in Node :
         LET s == replica[n] IN
         s.role = "leader" /\ TermAt(s.log, s.durable) = s.term => IsPrefix(SubSeq(s.log, 1, s.durable), disk[n].log)
 
-(* What a restart would find is consistent: no commit index beyond the log, no entry newer than the term. *)
+(* The recoverable state is valid: the commit index is within the log, and no entry has a term above the current term. *)
 DiskIsConsistent ==
     \A n \in Node : \A k \in 0..Len(staged[n]) :
         LET image == ApplyAll(disk[n], SubSeq(staged[n], 1, k))
         IN  image.commit <= Len(image.log) /\ LastTerm(image.log) <= image.term
 
-(* In memory is what the disk will hold once everything is forced. *)
+(* Applying all staged operations to the disk gives the in-memory state. *)
 MemoryIsDiskToBe ==
     \A n \in Node :
         LET image == ApplyAll(disk[n], staged[n])
         IN  image.log = replica[n].log /\ image.term = replica[n].term /\ image.vote = replica[n].vote
 
 ----------------------------------------------------------------------------
-(* Properties of steps *)
+(* Action properties *)
 
 (* A leader only appends to its log. *)
 LeaderAppendOnlyStep ==
@@ -587,7 +585,7 @@ LeaderAppendOnlyStep ==
             => IsPrefix(replica[n].log, replica'[n].log)
 LeaderAppendOnly == [][LeaderAppendOnlyStep]_vars
 
-(* What is committed for the first time is, at that moment, on the disks of a quorum. *)
+(* An entry is durable on a quorum when it is first committed. *)
 HeldOnDisk(entries) == {p \in Node : IsPrefix(entries, disk[p].log)}
 CommittedIsDurableStep ==
     Len(decided') > Len(decided) =>

@@ -1,23 +1,22 @@
 ----------------------------- MODULE GrapeTrace -----------------------------
 (***************************************************************************)
-(* Is a recorded run of the code a behaviour of GrapeRaft?                 *)
+(* Checks that a trace of the Java code is a behaviour of GrapeRaft.       *)
 (*                                                                         *)
-(* A generated module defines Events, one record for each thing that a     *)
-(* replica, its disk or its process did, in order.  Each must be a step of *)
-(* the action that it names, with the recorded messages and the recorded   *)
-(* state after it.  Nothing is left to be guessed but whether a message    *)
-(* that had no visible effect was heeded or ignored.                       *)
+(* A generated module defines Events, the sequence of replica, disk and    *)
+(* process events. Each must be a step of the named action that produces   *)
+(* the recorded messages and state. The only nondeterminism is whether a   *)
+(* message with no visible effect was processed or ignored.                *)
 (*                                                                         *)
-(*   e     which action                                                    *)
-(*   n     the node                                                        *)
-(*   m     the message that is received, or sent by an action of its own   *)
-(*   sent  the other messages that the action puts out                     *)
-(*   v     <<role, term, vote, commit, last, lastTerm, durable>> after it  *)
+(*   e     action name                                                     *)
+(*   n     node                                                            *)
+(*   m     message received, or sent by a send action                      *)
+(*   sent  other messages that the action produces                         *)
+(*   v     resulting <<role, term, vote, commit, last, lastTerm, durable>> *)
 (*                                                                         *)
-(* Mutants are falsified copies of the trace, each as the slice that       *)
-(* replaces the events from..to-1.  All are checked in one go: a behaviour *)
-(* may go over to a mutant where its slice begins.  The trace and each     *)
-(* mutant that reaches its end is printed as accepted.                     *)
+(* Mutants are deliberately invalid variants of the trace. Each replaces   *)
+(* the events from..to-1. A behaviour may branch into a mutant at that     *)
+(* point, so one TLC run checks them all. The trace and any mutant that    *)
+(* reaches its end are printed as accepted.                                *)
 (***************************************************************************)
 EXTENDS GrapeRaft, TLC
 
@@ -25,7 +24,7 @@ CONSTANTS Events, Mutants
 
 VARIABLES
     at,             \* index of the next event
-    mutant          \* which mutant is followed; 0 for the trace itself
+    mutant          \* the mutant being checked, or 0 for the original trace
 
 Changed(k) == Mutants[k].to - Mutants[k].from
 Length(k) == IF k = 0 THEN Len(Events) ELSE Len(Events) - Changed(k) + Len(Mutants[k].by)
@@ -43,11 +42,11 @@ View(n) ==
     LET s == replica[n]
     IN  <<s.role, s.term, s.vote, s.commit, Len(s.log), LastTerm(s.log), s.durable>>
 
-(* What a node has put out, whether it is on its way or waits for the disk. *)
+(* All messages that a node has produced, whether sent or still in its outbox. *)
 PutOut(n) == network \cup {w.message : w \in outbox[n]}
 
-(* The code ignores what is old, what comes from an earlier life of the sender, and candidates while a leader lives. *)
-(* An answer in our own term only adds to what is known, so it need not be tried both ways.                          *)
+(* The implementation ignores stale messages, earlier incarnations, and vote requests while it has a leader. *)
+(* A response in the current term only adds information, so ignoring it need not be explored. *)
 IsAnswer(m) == m.type \in {"voteReply", "appendReply", "heartbeatAnswer"}
 Ignore(m) ==
     /\ IsAnswer(m) /\ m.term <= replica[m.to].term => ~ENABLED Receive(m)
@@ -90,7 +89,7 @@ TraceNext ==
         /\ at' = at + 1
         /\ mutant' = k
 
-(* For the reader of the output: how far each came, and who came to the end. *)
+(* Prints the progress of each trace and whether it was accepted. *)
 Progress == PrintT(<<"REACHED", mutant, at>>)
 Accepted == at > Length(mutant) => PrintT(<<"ACCEPTED", mutant>>)
 =============================================================================

@@ -1,14 +1,14 @@
 ------------------------------- MODULE MCRaft -------------------------------
-(* GrapeRaft with bounds, so that TLC comes to an end, and with starts in the middle of a history. *)
+(* Bounds GrapeRaft so that TLC terminates, and defines initial states that skip the start of a scenario. *)
 EXTENDS GrapeRaft, TLC
 
 CONSTANTS
     n1, n2, n3, n4,
-    MaxTerm,        \* terms that may begin
-    MaxLog,         \* entries in a log
-    MaxMessages,    \* messages ever sent
-    MaxBatch,       \* entries in an append
-    MaxCrashes,     \* crashes of all nodes together
+    MaxTerm,        \* maximum term
+    MaxLog,         \* maximum entries per log
+    MaxMessages,    \* maximum messages sent
+    MaxBatch,       \* maximum entries per append
+    MaxCrashes,     \* maximum crashes across all nodes
     Start           \* "new", "led", "contested", "lonely" or "lonelyRestarted"
 
 VARIABLE crashes
@@ -16,7 +16,7 @@ VARIABLE crashes
 Symmetry ==
     Permutations(FirstVoters) \cup (IF Node = FirstVoters THEN {} ELSE Permutations(Node \ FirstVoters))
 
-(* What an operator may ask for; a configuration file cannot hold records. *)
+(* Values for Target. They are defined here because a .cfg file cannot contain records. *)
 NoTarget == {}
 HandOver == {Members(Node \ FirstVoters, {}, {})}
 
@@ -24,10 +24,10 @@ Bounded ==
     /\ \A n \in Node : replica[n].term <= MaxTerm /\ Len(replica[n].log) <= MaxLog
     /\ Cardinality(network) <= MaxMessages
 
-(* How many entries all nodes hold at the start. *)
+(* The number of entries that all nodes have initially. *)
 Agreed == IF Start \in {"lonely", "lonelyRestarted"} THEN 2 ELSE 0
 
-(* Sends what the peer is not known to hold, and a commit index that is news. *)
+(* Restricts appends to those with unacknowledged entries or a new commit index. *)
 UsefulSend(n, p, prevIndex, count) ==
     /\ prevIndex >= Max(replica[n].match[p], Agreed)
     /\ count <= MaxBatch
@@ -38,7 +38,7 @@ Process(role, t, v, log) ==
     [role |-> role, term |-> t, vote |-> v, log |-> log, commit |-> 0, durable |-> Len(log), votes |-> {},
      match |-> NoMatch]
 
-(* All that the processes know is on their disks, and whatever was sent is lost. *)
+(* An initial state in which everything is durable and no message is in flight. *)
 Settled(processes, leaders) ==
     /\ replica = processes
     /\ disk = [n \in Node |-> [term |-> processes[n].term, vote |-> processes[n].vote, commit |-> 0,
@@ -49,7 +49,7 @@ Settled(processes, leaders) ==
     /\ elected = leaders
     /\ decided = <<>>
 
-(* All first voters have elected one of them, and nothing else has happened. *)
+(* The initial voters have just elected a leader. *)
 Led ==
     \E leader \in FirstVoters :
         Settled([n \in Node |->
@@ -58,7 +58,7 @@ Led ==
                       [] OTHER -> Process("follower", 0, Nil, <<>>)],
                 {<<1, leader>>})
 
-(* Paper, figure 8 (c): a led term 1 and b led term 2, neither got through; a leads term 3 by the vote of the rest. *)
+(* Figure 8 (c) of the paper: a led term 1 and b led term 2, both without committing. Now a leads term 3. *)
 Contested ==
     \E a \in Node : \E b \in Node \ {a} :
         Settled([n \in Node |->
@@ -67,7 +67,7 @@ Contested ==
                       [] OTHER -> Process("follower", 3, a, <<>>)],
                 {<<1, a>>, <<2, b>>, <<3, a>>})
 
-(* A sole voter leads term 1, or has just restarted after it; all others have learned all that it has committed. *)
+(* A single voter leads term 1 or has just restarted. All other nodes have its committed entries. *)
 Lonely(role) ==
     \E leader \in FirstVoters :
         LET log == <<NoOp(1), Entry(1, "configuration", 0, Members({leader}, {}, Node \ {leader}))>> IN
