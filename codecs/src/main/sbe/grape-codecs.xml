@@ -1,11 +1,18 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  The public wire contract of Grape, and the layout of its journal records.
+  Grape's wire protocol and journal record layouts. See docs/reference/wire-protocol.md.
 
-  Rules: fields are only added, at the end of a block and with sinceVersion; an id is never used again; a decoder of
-  version n reads version n + 1 because it skips by the block length it is given. All integers are little-endian.
-  Template ids: 1-19 sessions, 20-39 requests, 40-59 replies, 60-70 Raft, 71-89 groups, 90-99 and 175-177 node to
-  node, 130-154 more requests and replies, 155-164 replicas of groups, 200-219 shards on their way and their loads.
+  Add fields only at the end of a block, with sinceVersion, and never reuse an id. Older decoders skip new fields
+  using the block length in the frame. Integers are little-endian, and "null" is the SBE null value of the type.
+
+  A log command is proposed by a group's leader and is never accepted from a client. Metadata log commands belong to
+  the metadata group (group 0), data log commands to the data groups. Admin requests go to the metadata leader.
+
+  Template ids:
+    1-19   sessions    71-89    cluster and catalog     165-169  rebalancing and consistency checks
+    20-39  requests    90-99    shard migration         175-177  peer authentication
+    40-59  replies     130-154  requests and replies    200-219  peer reports
+    60-70  Raft        155-164  replica placement
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.grape.codecs.sbe"
@@ -15,958 +22,958 @@
                    description="Grape wire protocol and journal records"
                    byteOrder="littleEndian">
     <types>
-        <composite name="messageHeader" description="Stands before every message">
-            <type name="blockLength" primitiveType="uint16" description="Bytes of the fixed block that follows"/>
-            <type name="templateId" primitiveType="uint16" description="Which message"/>
+        <composite name="messageHeader" description="Header of every message">
+            <type name="blockLength" primitiveType="uint16" description="Length of the fixed block, in bytes"/>
+            <type name="templateId" primitiveType="uint16" description="Message type"/>
             <type name="schemaId" primitiveType="uint16" description="7 for this schema"/>
             <type name="version" primitiveType="uint16" description="Schema version of the sender"/>
         </composite>
-        <composite name="groupSizeEncoding" description="Stands before every repeating group">
-            <type name="blockLength" primitiveType="uint16" description="Bytes of one element"/>
+        <composite name="groupSizeEncoding" description="Header of every repeating group">
+            <type name="blockLength" primitiveType="uint16" description="Length of one element's fixed block, in bytes"/>
             <type name="numInGroup" primitiveType="uint16" description="Number of elements"/>
         </composite>
         <composite name="varDataEncoding" description="Opaque bytes">
-            <type name="length" primitiveType="uint32" maxValue="1073741824" description="Bytes that follow"/>
-            <type name="varData" primitiveType="uint8" length="0" description="The bytes"/>
+            <type name="length" primitiveType="uint32" maxValue="1073741824" description="Length in bytes"/>
+            <type name="varData" primitiveType="uint8" length="0" description="Content"/>
         </composite>
         <composite name="varStringEncoding" description="UTF-8 text">
-            <type name="length" primitiveType="uint32" maxValue="1073741824" description="Bytes that follow"/>
-            <type name="varData" primitiveType="uint8" length="0" characterEncoding="UTF-8" description="The text"/>
+            <type name="length" primitiveType="uint32" maxValue="1073741824" description="Length in bytes"/>
+            <type name="varData" primitiveType="uint8" length="0" characterEncoding="UTF-8" description="Content"/>
         </composite>
 
-        <enum name="MigrationAction" encodingType="uint8" description="What group 0 is told about a migration">
-            <validValue name="START" description="The shard is to move">0</validValue>
-            <validValue name="READY" description="The destination holds what was sealed, and has compared it">1</validValue>
-            <validValue name="COMMIT" description="The destination owns the shard, for ever">2</validValue>
-            <validValue name="ABORT" description="The source keeps the shard, for ever">3</validValue>
-            <validValue name="FINISH" description="Neither group has anything left to do">4</validValue>
+        <enum name="MigrationAction" encodingType="uint8" description="Migration step recorded by the metadata group">
+            <validValue name="START" description="Start migrating the shard">0</validValue>
+            <validValue name="READY" description="The destination has verified its copy of the sealed shard">1</validValue>
+            <validValue name="COMMIT" description="Transfer ownership to the destination; irreversible">2</validValue>
+            <validValue name="ABORT" description="Leave ownership with the source; irreversible">3</validValue>
+            <validValue name="FINISH" description="Both groups have completed their steps">4</validValue>
         </enum>
-        <enum name="HandoffAction" encodingType="uint8" description="What a source or a destination is told about a migration">
-            <validValue name="IMPORT_BEGIN" description="Destination: make room for a hidden copy">0</validValue>
-            <validValue name="EXPORT_BEGIN" description="Source: remember what changes from here on">1</validValue>
-            <validValue name="SEAL" description="Source: writes wait from here on">2</validValue>
-            <validValue name="VERIFY" description="Destination: compare the copy with what was sealed">3</validValue>
-            <validValue name="OWN" description="Destination: the copy is the shard, to be read and not yet written; group 0 has committed it">4</validValue>
-            <validValue name="DROP" description="Source: the shard is another group's; group 0 has committed it">5</validValue>
-            <validValue name="PURGE" description="Source: delete the rows">6</validValue>
-            <validValue name="CLEAN" description="Either: group 0 has committed the abort">7</validValue>
-            <validValue name="OPEN" description="Destination: take writes; the source has let go of the shard">8</validValue>
+        <enum name="HandoffAction" encodingType="uint8" description="Migration step applied by the source or destination group">
+            <validValue name="IMPORT_BEGIN" description="Destination: create a staging copy, invisible to reads">0</validValue>
+            <validValue name="EXPORT_BEGIN" description="Source: start tracking changes to the shard">1</validValue>
+            <validValue name="SEAL" description="Source: stop accepting writes to the shard">2</validValue>
+            <validValue name="VERIFY" description="Destination: compare the copy with the digest of the sealed shard">3</validValue>
+            <validValue name="OWN" description="Destination, after COMMIT: take ownership and serve reads, but not yet writes">4</validValue>
+            <validValue name="DROP" description="Source, after COMMIT: release ownership">5</validValue>
+            <validValue name="PURGE" description="Source: delete the shard's rows">6</validValue>
+            <validValue name="CLEAN" description="Either group, after ABORT: discard the migration state">7</validValue>
+            <validValue name="OPEN" description="Destination, after DROP: start accepting writes">8</validValue>
         </enum>
-        <enum name="PlacementAction" encodingType="uint8" description="What group 0 is told about replicas and groups">
-            <validValue name="WANT" description="These nodes should hold the group">0</validValue>
-            <validValue name="REPORT" description="The group's leader says who its members are">1</validValue>
-            <validValue name="DRAIN" description="The node is to hold nothing">2</validValue>
-            <validValue name="CANCEL_DRAIN" description="The node may hold replicas again">3</validValue>
-            <validValue name="CREATE_GROUP" description="A group is made for a node">4</validValue>
-            <validValue name="RETIRE_GROUP" description="The group's shards are to go to other groups">5</validValue>
-            <validValue name="RESUME_GROUP" description="The group stays after all">6</validValue>
-            <validValue name="PARK_GROUP" description="The group, which owns nothing, leaves the table">7</validValue>
-            <validValue name="GIVE_UP_GROUP" description="The group owns nothing, and too few of its replicas are left to go on">8</validValue>
+        <enum name="PlacementAction" encodingType="uint8" description="Placement change recorded by the metadata group">
+            <validValue name="WANT" description="Set the nodes that should host the group">0</validValue>
+            <validValue name="REPORT" description="Record the membership reported by the group's leader">1</validValue>
+            <validValue name="DRAIN" description="Mark the node as draining">2</validValue>
+            <validValue name="CANCEL_DRAIN" description="Allow the node to host replicas again">3</validValue>
+            <validValue name="CREATE_GROUP" description="Create a data group for a node">4</validValue>
+            <validValue name="RETIRE_GROUP" description="Start moving the group's shards to other groups">5</validValue>
+            <validValue name="RESUME_GROUP" description="Cancel the group's retirement">6</validValue>
+            <validValue name="PARK_GROUP" description="Remove a group that owns no shards from the shard table">7</validValue>
+            <validValue name="GIVE_UP_GROUP" description="Abandon a group that owns no shards and has lost its quorum">8</validValue>
         </enum>
-        <enum name="PlacementWish" encodingType="uint8" description="What an operator wants of replicas">
-            <validValue name="MOVE_REPLICA" description="One replica of a group goes from a node to another; -1 for a node adds one or takes one away">0</validValue>
-            <validValue name="DRAIN_NODE" description="All replicas of a node go elsewhere">1</validValue>
-            <validValue name="CANCEL_DRAIN" description="The node may hold replicas again">2</validValue>
-            <validValue name="REPLACE_NODE" description="All replicas of a node, which may be down, go to another">3</validValue>
+        <enum name="PlacementWish" encodingType="uint8" description="Placement change requested by an operator">
+            <validValue name="MOVE_REPLICA" description="Move one replica between nodes; a node id of -1 only adds or only removes a replica">0</validValue>
+            <validValue name="DRAIN_NODE" description="Move all replicas off a node">1</validValue>
+            <validValue name="CANCEL_DRAIN" description="Allow the node to host replicas again">2</validValue>
+            <validValue name="REPLACE_NODE" description="Move all replicas of a node, which may be down, to one other node">3</validValue>
         </enum>
-        <enum name="ReplicaRole" encodingType="uint8" description="What a node is in a group">
-            <validValue name="VOTER" description="It votes">0</validValue>
-            <validValue name="LEARNER" description="It receives the log and does not vote">1</validValue>
-            <validValue name="WANTED" description="It is to vote and is no member yet">2</validValue>
-            <validValue name="LEAVING" description="It votes and is to leave">3</validValue>
+        <enum name="ReplicaRole" encodingType="uint8" description="Role of a node in a group">
+            <validValue name="VOTER" description="Voting member">0</validValue>
+            <validValue name="LEARNER" description="Member that receives the log but does not vote">1</validValue>
+            <validValue name="WANTED" description="Planned voter that is not yet a member">2</validValue>
+            <validValue name="LEAVING" description="Voter scheduled for removal">3</validValue>
         </enum>
-        <enum name="RebalanceAction" encodingType="uint8" description="What group 0 is told about rebalancing">
-            <validValue name="PAUSE" description="No shard begins to move by a plan">0</validValue>
-            <validValue name="RESUME" description="The plan goes on">1</validValue>
-            <validValue name="RUN" description="A plan is carried out">2</validValue>
-            <validValue name="END" description="It is carried out as far as it can be">3</validValue>
+        <enum name="RebalanceAction" encodingType="uint8" description="Rebalancing step recorded by the metadata group">
+            <validValue name="PAUSE" description="Stop starting planned migrations">0</validValue>
+            <validValue name="RESUME" description="Resume the plan">1</validValue>
+            <validValue name="RUN" description="Start a plan">2</validValue>
+            <validValue name="END" description="End the plan; no executable moves remain">3</validValue>
         </enum>
-        <enum name="RebalanceWish" encodingType="uint8" description="What an operator wants of rebalancing">
-            <validValue name="STATUS" description="How the plan that runs is doing">0</validValue>
-            <validValue name="PLAN" description="What would be moved, and why; moves nothing">1</validValue>
-            <validValue name="RUN" description="Carry it out">2</validValue>
-            <validValue name="PAUSE" description="Begin no further move; those that go on are finished">3</validValue>
-            <validValue name="RESUME" description="Go on">4</validValue>
+        <enum name="RebalanceWish" encodingType="uint8" description="Rebalancing operation requested by an operator">
+            <validValue name="STATUS" description="Report the progress of the current plan">0</validValue>
+            <validValue name="PLAN" description="Compute a plan without running it">1</validValue>
+            <validValue name="RUN" description="Compute a plan and run it">2</validValue>
+            <validValue name="PAUSE" description="Finish running migrations and start no new ones">3</validValue>
+            <validValue name="RESUME" description="Resume a paused plan">4</validValue>
         </enum>
-        <enum name="BooleanType" encodingType="uint8" description="False or true">
-            <validValue name="FALSE" description="No">0</validValue>
-            <validValue name="TRUE" description="Yes">1</validValue>
+        <enum name="BooleanType" encodingType="uint8" description="Boolean value">
+            <validValue name="FALSE" description="False">0</validValue>
+            <validValue name="TRUE" description="True">1</validValue>
         </enum>
-        <enum name="Metric" encodingType="uint8" description="How two vectors are compared">
+        <enum name="Metric" encodingType="uint8" description="Distance metric">
             <validValue name="DOT" description="Inner product; larger is nearer">0</validValue>
-            <validValue name="COSINE" description="Cosine similarity; larger is nearer; zero vectors are refused">1</validValue>
+            <validValue name="COSINE" description="Cosine similarity; larger is nearer; zero vectors are rejected">1</validValue>
             <validValue name="EUCLIDEAN" description="Euclidean distance; smaller is nearer">2</validValue>
         </enum>
-        <enum name="ElementType" encodingType="uint8" description="Type of one vector component">
+        <enum name="ElementType" encodingType="uint8" description="Type of a vector component">
             <validValue name="FLOAT32" description="IEEE 754 binary32">0</validValue>
         </enum>
-        <enum name="Consistency" encodingType="uint8" description="How new the state that answers a read must be">
-            <validValue name="LINEARIZABLE" description="At least as new as every write acknowledged before the read began; answered by the leader">0</validValue>
+        <enum name="Consistency" encodingType="uint8" description="Consistency level of a read">
+            <validValue name="LINEARIZABLE" description="Sees every write acknowledged before the read started; served by the leader">0</validValue>
             <validValue name="AT_LEAST_POSITION" description="The replica waits until it has applied minPosition">1</validValue>
-            <validValue name="LOCAL" description="Whatever this replica has applied">2</validValue>
+            <validValue name="LOCAL" description="Sees whatever the replica has applied">2</validValue>
         </enum>
-        <enum name="IdFilter" encodingType="uint8" description="What the ids of a search mean">
-            <validValue name="NONE" description="There are none">0</validValue>
-            <validValue name="ALLOW" description="Only these points may be found">1</validValue>
-            <validValue name="DENY" description="These points are not found">2</validValue>
+        <enum name="IdFilter" encodingType="uint8" description="How a search uses filterIds">
+            <validValue name="NONE" description="No filter">0</validValue>
+            <validValue name="ALLOW" description="Return only the listed points">1</validValue>
+            <validValue name="DENY" description="Exclude the listed points">2</validValue>
         </enum>
-        <enum name="SessionStatus" encodingType="uint8" description="What became of a session">
-            <validValue name="OPEN" description="The session may be used">0</validValue>
-            <validValue name="REFUSED" description="See code and text">1</validValue>
-            <validValue name="CLOSED" description="Closed by either side or by time">2</validValue>
-            <validValue name="LEADER_CHANGED" description="Still open; leaderNodeId is new">3</validValue>
+        <enum name="SessionStatus" encodingType="uint8" description="State change of a session">
+            <validValue name="OPEN" description="The session is open">0</validValue>
+            <validValue name="REFUSED" description="The connection was rejected; see code and text">1</validValue>
+            <validValue name="CLOSED" description="Closed by either side, or timed out">2</validValue>
+            <validValue name="LEADER_CHANGED" description="The session is still open and leaderNodeId has changed">3</validValue>
         </enum>
-        <enum name="BeatState" encodingType="uint8" description="What one end of a group's heartbeat is about to do, or does">
-            <validValue name="AWAKE" description="Keeps its timers">0</validValue>
-            <validValue name="HIBERNATING" description="Leader: asks the follower to rest; follower: rests as long as the leader's node is heard">1</validValue>
-            <validValue name="WOKEN" description="Follower: has woken up and wants to hear its leader; answers no request">2</validValue>
-            <validValue name="BEHIND" description="Follower: awake, and isBehind as in AppendReply">3</validValue>
+        <enum name="BeatState" encodingType="uint8" description="Hibernation state carried by a group's heartbeat or its reply">
+            <validValue name="AWAKE" description="Raft timers are running">0</validValue>
+            <validValue name="HIBERNATING" description="Leader: requests hibernation. Follower: hibernates while the leader's node is reachable">1</validValue>
+            <validValue name="WOKEN" description="Follower, unsolicited: has left hibernation and requests a heartbeat">2</validValue>
+            <validValue name="BEHIND" description="Follower: awake but lagging; see AppendReply.isBehind">3</validValue>
         </enum>
-        <enum name="EntryType" encodingType="uint8" description="Kind of a log entry">
+        <enum name="EntryType" encodingType="uint8" description="Type of a Raft log entry">
             <validValue name="NO_OP" description="First entry of a leader's term">0</validValue>
-            <validValue name="COMMAND" description="A request message of this schema, header included">1</validValue>
-            <validValue name="CONFIGURATION" description="Members of the group">2</validValue>
+            <validValue name="COMMAND" description="A command encoded as a message of this schema, including its header">1</validValue>
+            <validValue name="CONFIGURATION" description="Group membership">2</validValue>
         </enum>
-        <enum name="LifeVerdict" encodingType="uint8" description="What a member knows of a node that introduces itself">
-            <validValue name="ASKED" description="Nothing is said yet: the sender introduces itself and asks">0</validValue>
-            <validValue name="KNOWN" description="The receiver's node is known as this disk only, and durably so">1</validValue>
-            <validValue name="OTHER_DISK" description="The receiver's node is known as another disk: it was wiped or replaced, and must be removed and added again">2</validValue>
-            <validValue name="LATER_LIFE" description="A later life of this disk is known: the receiver runs on an old copy of its data">3</validValue>
-            <validValue name="LOST_ACKNOWLEDGED" description="The receiver holds less than it acknowledged in an earlier life">4</validValue>
-            <validValue name="NOT_A_MEMBER" description="The receiver's node is no member; a change of members must take it in">5</validValue>
+        <enum name="LifeVerdict" encodingType="uint8" description="Result of checking a node's storage id and incarnation">
+            <validValue name="ASKED" description="No verdict: the sender requests a check of its own identity">0</validValue>
+            <validValue name="KNOWN" description="The receiver's storage id is durably recorded, and no other is known for its node id">1</validValue>
+            <validValue name="OTHER_DISK" description="Another storage id is recorded: the receiver's data directory was wiped or replaced. Remove the node and add it again">2</validValue>
+            <validValue name="LATER_LIFE" description="A later incarnation is recorded: the receiver is running on an old copy of its data">3</validValue>
+            <validValue name="LOST_ACKNOWLEDGED" description="The receiver has lost entries that an earlier incarnation acknowledged">4</validValue>
+            <validValue name="NOT_A_MEMBER" description="The receiver is not a member and must be added by a membership change">5</validValue>
         </enum>
-        <enum name="AppendOutcome" encodingType="uint8" description="How a follower answered an append">
-            <validValue name="ACCEPTED" description="Durable up to matchIndex">0</validValue>
-            <validValue name="CONFLICT" description="Previous entry absent or of another term; see hintTerm and hintIndex">1</validValue>
-            <validValue name="STALE_TERM" description="The sender's term is behind">2</validValue>
+        <enum name="AppendOutcome" encodingType="uint8" description="Result of AppendEntries on a follower">
+            <validValue name="ACCEPTED" description="The log is durable up to matchIndex">0</validValue>
+            <validValue name="CONFLICT" description="The previous entry is missing or has a different term; see hintTerm and hintIndex">1</validValue>
+            <validValue name="STALE_TERM" description="The leader's term is out of date">2</validValue>
         </enum>
-        <enum name="JournalRecordType" encodingType="uint8" description="Kind of a journal record">
-            <validValue name="FILLER" description="Nothing; skip">0</validValue>
-            <validValue name="ENTRY" description="A log entry">1</validValue>
-            <validValue name="HARD_STATE" description="Term, vote and commit of a group">2</validValue>
-            <validValue name="TRUNCATION" description="The group's log ends before index">3</validValue>
-            <validValue name="SNAPSHOT_MARK" description="The group's log begins after (index, term)">4</validValue>
+        <enum name="JournalRecordType" encodingType="uint8" description="Type of a journal record">
+            <validValue name="FILLER" description="Padding">0</validValue>
+            <validValue name="ENTRY" description="Raft log entry">1</validValue>
+            <validValue name="HARD_STATE" description="Term, vote and commit index of a group">2</validValue>
+            <validValue name="TRUNCATION" description="Removes the group's entries from index onwards">3</validValue>
+            <validValue name="SNAPSHOT_MARK" description="The group's log starts after (index, term)">4</validValue>
             <validValue name="BATCH_HEADER" description="First record of a batch frame">5</validValue>
             <validValue name="BATCH_TRAILER" description="Last record of a batch frame">6</validValue>
-            <validValue name="GROUP_STATE" description="All that is known of a group where a segment begins, so that older segments can go">7</validValue>
-            <validValue name="LIFE" description="What is known of the lives of a node, this one or a peer">8</validValue>
+            <validValue name="GROUP_STATE" description="Full state of a group at the start of a segment, so that older segments can be recycled">7</validValue>
+            <validValue name="LIFE" description="Storage id and incarnation of the local node or a peer">8</validValue>
         </enum>
-        <enum name="ErrorCode" encodingType="uint16" description="Why something was refused; docs/errors.md says what to do">
-            <validValue name="OK" description="Not an error">0</validValue>
-            <validValue name="NOT_LEADER" description="This node does not lead the group; leaderNodeId is a hint">1</validValue>
-            <validValue name="NOT_OWNER" description="The shard belongs to another group in a newer table">2</validValue>
-            <validValue name="MIGRATING" description="The shard is sealed for a hand-off; retry after the time given">3</validValue>
-            <validValue name="BACK_PRESSURE" description="The node has too much in flight; retry after the time given">4</validValue>
-            <validValue name="NODE_STOPPING" description="The node is shutting down; use another">5</validValue>
-            <validValue name="POSITION_NOT_REACHED" description="The replica did not apply the asked position in time">6</validValue>
-            <validValue name="LEADERSHIP_LOST" description="Leadership was lost before commit; the outcome is unknown; retry with the same sequence">7</validValue>
-            <validValue name="SESSION_UNKNOWN" description="The session is not open here; connect again">20</validValue>
-            <validValue name="SESSION_LIMIT" description="The node holds as many sessions as it may">21</validValue>
-            <validValue name="AUTHENTICATION_FAILED" description="The credentials were not accepted">22</validValue>
-            <validValue name="SEQUENCE_OUT_OF_WINDOW" description="The sequence is too far from the oldest unacknowledged one">23</validValue>
-            <validValue name="SESSION_EXPIRED" description="The group has forgotten what this client wrote, so that it cannot tell whether this write was applied; the outcome is unknown">24</validValue>
-            <validValue name="FORBIDDEN" description="The role of the session's key does not allow this">25</validValue>
-            <validValue name="UNSUPPORTED_VERSION" description="Schema id or version cannot be read here">40</validValue>
-            <validValue name="MALFORMED_MESSAGE" description="The message is truncated or contradicts itself">41</validValue>
-            <validValue name="MESSAGE_TOO_LARGE" description="The message is longer than this node accepts">42</validValue>
+        <enum name="ErrorCode" encodingType="uint16" description="Reason for a failure; see docs/reference/errors.md">
+            <validValue name="OK" description="No error">0</validValue>
+            <validValue name="NOT_LEADER" description="The node is not the group's leader">1</validValue>
+            <validValue name="NOT_OWNER" description="Another group owns the shard in a newer shard table">2</validValue>
+            <validValue name="MIGRATING" description="The shard is sealed for migration">3</validValue>
+            <validValue name="BACK_PRESSURE" description="The node has too much work in flight">4</validValue>
+            <validValue name="NODE_STOPPING" description="The node is shutting down">5</validValue>
+            <validValue name="POSITION_NOT_REACHED" description="The replica did not apply the requested position in time">6</validValue>
+            <validValue name="LEADERSHIP_LOST" description="Leadership was lost before the commit; the outcome is unknown">7</validValue>
+            <validValue name="SESSION_UNKNOWN" description="The session is not open on this node">20</validValue>
+            <validValue name="SESSION_LIMIT" description="The node has reached its session limit">21</validValue>
+            <validValue name="AUTHENTICATION_FAILED" description="The credentials are missing or invalid">22</validValue>
+            <validValue name="SEQUENCE_OUT_OF_WINDOW" description="The sequence number is outside the deduplication window">23</validValue>
+            <validValue name="SESSION_EXPIRED" description="The client's deduplication state has expired; the outcome is unknown">24</validValue>
+            <validValue name="FORBIDDEN" description="The API key's role does not permit the operation">25</validValue>
+            <validValue name="UNSUPPORTED_VERSION" description="The schema id or version is not supported">40</validValue>
+            <validValue name="MALFORMED_MESSAGE" description="The message is truncated or inconsistent">41</validValue>
+            <validValue name="MESSAGE_TOO_LARGE" description="The message exceeds the node's size limit">42</validValue>
             <validValue name="UNKNOWN_COLLECTION" description="No collection has this name or id">60</validValue>
-            <validValue name="COLLECTION_EXISTS" description="The name is taken by a collection of another shape">61</validValue>
-            <validValue name="INVALID_COLLECTION" description="Name, dimension or metric is not acceptable">62</validValue>
-            <validValue name="DIMENSION_MISMATCH" description="The vector's dimension is not the collection's">63</validValue>
-            <validValue name="NOT_FINITE" description="A component is NaN or infinite">64</validValue>
-            <validValue name="ZERO_VECTOR" description="A zero vector has no direction, so cosine is undefined">65</validValue>
-            <validValue name="INVALID_K" description="k is zero or above the limit">66</validValue>
-            <validValue name="BATCH_TOO_LARGE" description="The batch holds more points than the limit">67</validValue>
-            <validValue name="EMPTY_BATCH" description="The batch holds no point">68</validValue>
-            <validValue name="PAYLOAD_TOO_LARGE" description="A payload is above the limit">69</validValue>
-            <validValue name="COLLECTION_LIMIT" description="The cluster holds as many collections as it may">70</validValue>
-            <validValue name="VERSION_MISMATCH" description="A point does not have the version that the write expects; nothing was done">71</validValue>
-            <validValue name="INVALID_EF" description="ef is negative or above the limit">72</validValue>
-            <validValue name="INVALID_FILTER" description="The ids of a search contradict their kind, or are more than the limit">73</validValue>
-            <validValue name="COMPACTED" description="What was asked for is no longer kept: the log begins after the position, or the moment of the scroll is over">74</validValue>
-            <validValue name="MEMORY_LIMIT" description="The node's budget for vectors is used up">80</validValue>
-            <validValue name="STORAGE_FULL" description="Not enough free disk space to accept the write">81</validValue>
-            <validValue name="PORT_IN_USE" description="An address that the node must listen on is taken">100</validValue>
+            <validValue name="COLLECTION_EXISTS" description="A collection with this name exists with different parameters">61</validValue>
+            <validValue name="INVALID_COLLECTION" description="The collection's name, dimension or metric is invalid">62</validValue>
+            <validValue name="DIMENSION_MISMATCH" description="The vector's dimension differs from the collection's">63</validValue>
+            <validValue name="NOT_FINITE" description="A vector component is NaN or infinite">64</validValue>
+            <validValue name="ZERO_VECTOR" description="Cosine similarity is undefined for a zero vector">65</validValue>
+            <validValue name="INVALID_K" description="k is less than 1 or exceeds the limit">66</validValue>
+            <validValue name="BATCH_TOO_LARGE" description="The batch has too many points">67</validValue>
+            <validValue name="EMPTY_BATCH" description="The batch has no points">68</validValue>
+            <validValue name="PAYLOAD_TOO_LARGE" description="A payload exceeds the size limit">69</validValue>
+            <validValue name="COLLECTION_LIMIT" description="The cluster has reached its collection limit">70</validValue>
+            <validValue name="VERSION_MISMATCH" description="A point does not have the expected version; nothing was written">71</validValue>
+            <validValue name="INVALID_EF" description="ef is negative or exceeds the limit">72</validValue>
+            <validValue name="INVALID_FILTER" description="The filter ids do not match the filter type or exceed the limit">73</validValue>
+            <validValue name="COMPACTED" description="The requested log position or read snapshot is no longer retained">74</validValue>
+            <validValue name="MEMORY_LIMIT" description="The node's memory budget for vectors is exhausted">80</validValue>
+            <validValue name="STORAGE_FULL" description="Not enough disk space for the write">81</validValue>
+            <validValue name="PORT_IN_USE" description="A listen address is already in use">100</validValue>
             <validValue name="DATA_OWNED_BY_OTHER_NODE" description="The data directory belongs to another node id or cluster">101</validValue>
-            <validValue name="DATA_FORMAT_UNSUPPORTED" description="The data directory was written by a newer format">102</validValue>
-            <validValue name="DATA_LOCKED" description="Another process uses the data directory">103</validValue>
+            <validValue name="DATA_FORMAT_UNSUPPORTED" description="The data directory has a newer format">102</validValue>
+            <validValue name="DATA_LOCKED" description="Another process has locked the data directory">103</validValue>
             <validValue name="DISK_SPACE" description="Not enough disk space to start">104</validValue>
-            <validValue name="DATA_CORRUPT" description="A file is damaged; the text names file and offset">105</validValue>
-            <validValue name="INVALID_CONFIGURATION" description="The configuration is not acceptable; the text names the key">106</validValue>
-            <validValue name="IO_FAILURE" description="The disk or the driver failed">107</validValue>
-            <validValue name="NODE_NOT_EMPTY" description="The node holds replicas, or a group that was made for it owns shards">108</validValue>
-            <validValue name="TIMED_OUT" description="No answer within the deadline; the outcome is unknown">120</validValue>
+            <validValue name="DATA_CORRUPT" description="A file is corrupt">105</validValue>
+            <validValue name="INVALID_CONFIGURATION" description="The configuration is invalid">106</validValue>
+            <validValue name="IO_FAILURE" description="The disk or the Aeron media driver failed">107</validValue>
+            <validValue name="NODE_NOT_EMPTY" description="The node still hosts replicas, or a group created for it still owns shards">108</validValue>
+            <validValue name="TIMED_OUT" description="No reply before the deadline; the outcome is unknown">120</validValue>
             <validValue name="CLIENT_CLOSED" description="The client was closed while the request was in flight">121</validValue>
-            <validValue name="INTERNAL" description="A defect in Grape; please report it with the text">200</validValue>
+            <validValue name="INTERNAL" description="A bug in Grape">200</validValue>
         </enum>
 
-        <composite name="pointId" description="128-bit point id; an unsigned 64-bit id has most = 0">
+        <composite name="pointId" description="128-bit point id: a UUID or an unsigned 64-bit integer">
             <type name="most" primitiveType="uint64" description="Upper 64 bits; zero for numeric ids"/>
             <type name="least" primitiveType="uint64" description="Lower 64 bits"/>
         </composite>
 
         <composite name="journalSegmentHeader" description="First 64 bytes of a journal segment file">
             <type name="magic" primitiveType="uint64" description="ASCII GRAPEJNL"/>
-            <type name="formatVersion" primitiveType="uint32" description="2; version 1 is read, too"/>
-            <type name="salt" primitiveType="uint32" description="Generation; differs each time the file is recycled"/>
-            <type name="sequence" primitiveType="int64" description="Place of the segment in the journal: 0, 1, 2 ...; -1 while the file is free"/>
-            <type name="segmentLength" primitiveType="int64" description="Bytes of the file"/>
-            <type name="nodeId" primitiveType="int32" description="Owner"/>
-            <type name="pipelineId" primitiveType="int32" description="Owner within the node"/>
+            <type name="formatVersion" primitiveType="uint32" description="Currently 2; version 1 is also readable"/>
+            <type name="salt" primitiveType="uint32" description="Checksum salt; changes each time the file is recycled"/>
+            <type name="sequence" primitiveType="int64" description="Segment number, starting at 0; -1 while the file is unused"/>
+            <type name="segmentLength" primitiveType="int64" description="File length in bytes"/>
+            <type name="nodeId" primitiveType="int32" description="Node that owns the journal"/>
+            <type name="pipelineId" primitiveType="int32" description="Pipeline that owns the journal"/>
             <type name="basePosition" primitiveType="int64" description="Journal position of the segment's first byte"/>
             <type name="firstOrdinal" primitiveType="int64" description="Ordinal of the segment's first batch"/>
             <type name="headerCrc" primitiveType="uint32" description="CRC32C of the bytes before this field"/>
             <type name="reserved2" primitiveType="uint32" description="Zero"/>
         </composite>
-        <composite name="journalRecordHeader" description="Stands before every journal record; records are 8-byte aligned">
-            <type name="length" primitiveType="int32" description="Bytes of header and payload, padding not counted"/>
-            <type name="crc" primitiveType="uint32" description="CRC32C of the segment's salt, of length, and of the rest of the record"/>
-            <ref name="recordType" type="JournalRecordType" description="Kind of record"/>
-            <ref name="entryType" type="EntryType" description="Kind of entry, for ENTRY records"/>
+        <composite name="journalRecordHeader" description="Header of every journal record; records are 8-byte aligned">
+            <type name="length" primitiveType="int32" description="Length of header and payload in bytes, excluding padding"/>
+            <type name="crc" primitiveType="uint32" description="CRC32C of the segment's salt, length and the rest of the record"/>
+            <ref name="recordType" type="JournalRecordType" description="Record type"/>
+            <ref name="entryType" type="EntryType" description="Entry type, for ENTRY records"/>
             <type name="reserved" primitiveType="uint16" description="Zero"/>
-            <type name="groupId" primitiveType="int32" description="Raft group"/>
-            <type name="term" primitiveType="int64" description="Term of the entry, mark or hard state; of the new last entry in truncations; ordinal of the batch in batch records"/>
-            <type name="index" primitiveType="int64" description="Index of the entry; commit index in hard states; record count in batch records"/>
+            <type name="groupId" primitiveType="int32" description="Raft group id"/>
+            <type name="term" primitiveType="int64" description="Raft term. TRUNCATION: term of the new last entry. Batch records: batch ordinal"/>
+            <type name="index" primitiveType="int64" description="Log index. HARD_STATE: commit index. Batch records: record count"/>
         </composite>
         <composite name="journalBatchHeader" description="Payload of a BATCH_HEADER record">
             <type name="frameLength" primitiveType="int32" description="Bytes from the batch header to the end of the trailer"/>
-            <type name="acknowledged" primitiveType="int32" description="What a reply waited for: 1 = a force, 0 = the write alone"/>
-            <type name="forcedPosition" primitiveType="int64" description="Every byte of the journal before this position was forced when the batch was written"/>
+            <type name="acknowledged" primitiveType="int32" description="1 if acknowledgements waited for fsync, 0 if only for the write"/>
+            <type name="forcedPosition" primitiveType="int64" description="The journal was synced up to this position when the batch was written"/>
             <type name="reserved" primitiveType="int32" description="Zero"/>
-            <type name="opening" primitiveType="int32" description="Drawn at random each time the journal is opened, so that sectors of two openings never make up one batch"/>
+            <type name="opening" primitiveType="int32" description="Random id generated each time the journal is opened, so that sectors from different runs cannot form a valid batch"/>
         </composite>
         <composite name="journalBatchTrailer" description="Payload of a BATCH_TRAILER record">
-            <type name="frameCrc" primitiveType="uint32" description="CRC32C of the segment's salt, of frameLength, and of what coverage says"/>
-            <type name="coverage" primitiveType="uint32" description="0: every byte of the frame before the trailer (segments of version 1). 1: the CRCs of the batch's header and of its records, in their order"/>
+            <type name="frameCrc" primitiveType="uint32" description="CRC32C of the segment's salt, frameLength and the data selected by coverage"/>
+            <type name="coverage" primitiveType="uint32" description="0: all frame bytes before the trailer (format version 1). 1: the CRCs of the batch header and records, in order"/>
         </composite>
         <composite name="journalHardState" description="Payload of a HARD_STATE record">
             <type name="votedFor" primitiveType="int32" description="Node voted for in the term, or -1"/>
             <type name="reserved" primitiveType="int32" description="Zero"/>
         </composite>
         <composite name="journalSnapshotMark" description="Payload of a SNAPSHOT_MARK record">
-            <type name="lastIndex" primitiveType="int64" description="Last index of the log after the mark; the mark's own index if the snapshot replaced the log"/>
+            <type name="lastIndex" primitiveType="int64" description="Last log index after the mark is applied; the mark's index if the snapshot replaced the log"/>
         </composite>
-        <composite name="journalLife" description="Payload of a LIFE record, whose header holds the incarnation as term and the node as index">
-            <type name="diskId" primitiveType="int64" description="Disk of the node, or of this node"/>
-            <type name="state" primitiveType="int32" description="KNOWN 0, FORMED 1 (this node: it may vote), EXCLUDED 2 (the disk holds less than it acknowledged), FORGOTTEN 3"/>
-            <type name="reserved" primitiveType="int32" description="0"/>
+        <composite name="journalLife" description="Payload of an INCARNATION record; the header stores the incarnation in term and the node id in index">
+            <type name="diskId" primitiveType="int64" description="Storage id of the node"/>
+            <type name="state" primitiveType="int32" description="0 = known, 1 = the local node may vote, 2 = excluded after losing acknowledged entries, 3 = removed"/>
+            <type name="reserved" primitiveType="int32" description="Zero"/>
         </composite>
-        <composite name="journalGroupState" description="Payload of a GROUP_STATE record, whose header holds term and commit index">
+        <composite name="journalGroupState" description="Payload of a GROUP_STATE record; the header stores the term and commit index">
             <type name="votedFor" primitiveType="int32" description="Node voted for in the term, or -1"/>
-            <type name="repair" primitiveType="int32" description="0 = whole, 1 = damaged and under repair, 2 = the repair is over"/>
-            <type name="markIndex" primitiveType="int64" description="The log begins after this index"/>
+            <type name="repair" primitiveType="int32" description="0 = intact, 1 = corrupt and under repair, 2 = repair complete"/>
+            <type name="markIndex" primitiveType="int64" description="The log starts after this index"/>
             <type name="markTerm" primitiveType="int64" description="Term at markIndex"/>
-            <type name="lastIndex" primitiveType="int64" description="Last index of the log"/>
+            <type name="lastIndex" primitiveType="int64" description="Last log index"/>
             <type name="lastTerm" primitiveType="int64" description="Term at lastIndex"/>
-            <type name="repairThrough" primitiveType="int64" description="Under repair: highest index that may have been acknowledged"/>
+            <type name="repairThrough" primitiveType="int64" description="During repair: highest index that may have been acknowledged"/>
         </composite>
     </types>
 
-    <!-- sessions ................................................................................................. -->
-    <sbe:message name="SessionConnect" id="1" description="Client to node: opens a session">
+    <!-- Sessions -->
+    <sbe:message name="SessionConnect" id="1" description="Opens a session">
         <field name="correlationId" id="1" type="int64" description="Echoed in SessionEvent"/>
-        <field name="clientId" id="2" type="int64" description="Chosen by the client, unique for ever, kept over reconnects"/>
-        <field name="protocolVersion" id="3" type="int32" description="Schema version that the client speaks"/>
-        <field name="responseStreamId" id="4" type="int32" description="Stream of the client's subscription"/>
-        <data name="responseChannel" id="5" type="varStringEncoding" description="Aeron channel of the client's subscription"/>
-        <data name="credentials" id="6" type="varDataEncoding" description="Opaque to the protocol"/>
+        <field name="clientId" id="2" type="int64" description="Unique id chosen by the client and kept across reconnects"/>
+        <field name="protocolVersion" id="3" type="int32" description="Client's schema version"/>
+        <field name="responseStreamId" id="4" type="int32" description="Aeron stream for replies"/>
+        <data name="responseChannel" id="5" type="varStringEncoding" description="Aeron channel for replies"/>
+        <data name="credentials" id="6" type="varDataEncoding" description="API key; empty if there is none"/>
     </sbe:message>
-    <sbe:message name="SessionEvent" id="2" description="Node to client: state of the session and of the cluster">
-        <field name="correlationId" id="1" type="int64" description="Of SessionConnect, or -1"/>
-        <field name="sessionId" id="2" type="int64" description="Goes into every request"/>
-        <field name="status" id="3" type="SessionStatus" description="What happened"/>
-        <field name="code" id="4" type="ErrorCode" description="Why, when refused or closed"/>
-        <field name="nodeId" id="5" type="int32" description="The node that answers"/>
-        <field name="leaderNodeId" id="6" type="int32" description="Leader of the group as this node knows it, or -1"/>
-        <field name="leaderTerm" id="7" type="int64" description="Term in which it leads"/>
-        <field name="maxMessageLength" id="8" type="int32" description="Longest request that is accepted, bytes"/>
-        <field name="maxBatchPoints" id="9" type="int32" description="Most points in one upsert or delete"/>
-        <field name="commitIndex" id="14" type="int64" sinceVersion="2" description="Last entry that this node knows to be committed: what a client has heard of before its first write"/>
-        <field name="groupId" id="15" type="int32" sinceVersion="3" description="Group that leaderNodeId, leaderTerm and commitIndex are of"/>
-        <group name="members" id="10" dimensionType="groupSizeEncoding" description="The nodes of the cluster">
-            <field name="nodeId" id="11" type="int32" description="Node"/>
+    <sbe:message name="SessionEvent" id="2" description="Reports a session state change and the cluster's members">
+        <field name="correlationId" id="1" type="int64" description="Copied from SessionConnect, or -1"/>
+        <field name="sessionId" id="2" type="int64" description="Id to send with every request"/>
+        <field name="status" id="3" type="SessionStatus" description="State change"/>
+        <field name="code" id="4" type="ErrorCode" description="Reason for rejection or closure"/>
+        <field name="nodeId" id="5" type="int32" description="Responding node"/>
+        <field name="leaderNodeId" id="6" type="int32" description="Last known leader, or -1"/>
+        <field name="leaderTerm" id="7" type="int64" description="Leader's term"/>
+        <field name="maxMessageLength" id="8" type="int32" description="Maximum request size in bytes"/>
+        <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per upsert or delete"/>
+        <field name="commitIndex" id="14" type="int64" sinceVersion="2" description="Node's commit index; the client's initial knownIndex"/>
+        <field name="groupId" id="15" type="int32" sinceVersion="3" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
+        <group name="members" id="10" dimensionType="groupSizeEncoding" description="Cluster members">
+            <field name="nodeId" id="11" type="int32" description="Node id"/>
             <data name="ingressEndpoint" id="12" type="varStringEncoding" description="host:port for clients"/>
         </group>
-        <data name="text" id="13" type="varStringEncoding" description="For people"/>
+        <data name="text" id="13" type="varStringEncoding" description="Human-readable details"/>
     </sbe:message>
-    <sbe:message name="SessionKeepAlive" id="3" description="Client to node: the session is still wanted">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="SessionKeepAlive" id="3" description="Keeps an idle session open">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
     </sbe:message>
-    <sbe:message name="SessionClose" id="4" description="Client to node: the session is over">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="SessionClose" id="4" description="Closes a session">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
     </sbe:message>
 
-    <!-- requests; the writes among them are also the commands of the log ............................................ -->
-    <sbe:message name="CreateCollection" id="20" description="Write: makes a collection; the same again is a success">
-        <field name="sessionId" id="1" type="int64" description="Session at the node that proposed it"/>
+    <!-- Requests and log commands. Write requests are also the commands stored in the Raft log. -->
+    <sbe:message name="CreateCollection" id="20" description="Creates a collection; succeeds if an identical one exists">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="With sequence: exactly-once identity"/>
-        <field name="sequence" id="4" type="int64" description="1, 2, 3 ... for each client"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="Every sequence up to this one was answered to the client"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
         <field name="dimension" id="6" type="int32" description="1 to 4096"/>
-        <field name="metric" id="7" type="Metric" description="Comparison"/>
+        <field name="metric" id="7" type="Metric" description="Distance metric"/>
         <field name="elementType" id="8" type="ElementType" description="Component type"/>
-        <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index that the client had heard of when it sent this write for the first time; kept when it is sent again"/>
-        <data name="name" id="9" type="varStringEncoding" description="1 to 128 characters of a-z, 0-9, _ and -"/>
+        <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
+        <data name="name" id="9" type="varStringEncoding" description="1 to 128 characters from a-z, 0-9, _ and -"/>
     </sbe:message>
-    <sbe:message name="DropCollection" id="21" description="Write: removes a collection and its points">
-        <field name="sessionId" id="1" type="int64" description="Session at the node that proposed it"/>
+    <sbe:message name="DropCollection" id="21" description="Deletes a collection and its points">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="With sequence: exactly-once identity"/>
-        <field name="sequence" id="4" type="int64" description="1, 2, 3 ... for each client"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="Every sequence up to this one was answered to the client"/>
-        <field name="collectionId" id="6" type="int32" description="Collection"/>
-        <field name="knownIndex" id="7" type="int64" sinceVersion="2" description="Highest log index that the client had heard of when it sent this write for the first time; kept when it is sent again"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="7" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
     </sbe:message>
-    <sbe:message name="Upsert" id="22" description="Write: inserts or replaces points; one batch is applied as a whole or not at all">
-        <field name="sessionId" id="1" type="int64" description="Session at the node that proposed it"/>
+    <sbe:message name="Upsert" id="22" description="Inserts or replaces a batch of points atomically">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="With sequence: exactly-once identity"/>
-        <field name="sequence" id="4" type="int64" description="1, 2, 3 ... for each client"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="Every sequence up to this one was answered to the client"/>
-        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table that routed it"/>
-        <field name="collectionId" id="7" type="int32" description="Collection"/>
-        <field name="dimension" id="8" type="int32" description="Components of each vector"/>
-        <field name="knownIndex" id="14" type="int64" sinceVersion="2" description="Highest log index that the client had heard of when it sent this write for the first time; kept when it is sent again"/>
-        <field name="groupId" id="16" type="int32" sinceVersion="3" description="Group that the request is for; the null value = the one that owns its first point by the table of the node"/>
-        <group name="points" id="9" dimensionType="groupSizeEncoding" description="One for each vector, in the order of vectors">
-            <field name="id" id="10" type="pointId" description="Point"/>
-            <field name="payloadLength" id="11" type="int32" description="Bytes of this point's payload in payloads; 0 for none"/>
-            <field name="expectedVersion" id="15" type="int64" sinceVersion="2" description="Version that the point must have: a log index; -1 = it must not exist; the null value = any"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
+        <field name="collectionId" id="7" type="int32" description="Collection id"/>
+        <field name="dimension" id="8" type="int32" description="Vector dimension"/>
+        <field name="knownIndex" id="14" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
+        <field name="groupId" id="16" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
+        <group name="points" id="9" dimensionType="groupSizeEncoding" description="Points, in the same order as vectors">
+            <field name="id" id="10" type="pointId" description="Point id"/>
+            <field name="payloadLength" id="11" type="int32" description="Payload length in bytes; 0 if none"/>
+            <field name="expectedVersion" id="15" type="int64" sinceVersion="2" description="Required version; -1 = must not exist; null = any"/>
         </group>
-        <data name="vectors" id="12" type="varDataEncoding" description="points x dimension float32, row after row"/>
-        <data name="payloads" id="13" type="varDataEncoding" description="The payloads, one after the other"/>
+        <data name="vectors" id="12" type="varDataEncoding" description="dimension float32 values per point"/>
+        <data name="payloads" id="13" type="varDataEncoding" description="Concatenated payloads"/>
     </sbe:message>
-    <sbe:message name="Delete" id="23" description="Write: removes points; an absent one is not an error">
-        <field name="sessionId" id="1" type="int64" description="Session at the node that proposed it"/>
+    <sbe:message name="Delete" id="23" description="Deletes points; missing points are ignored">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="With sequence: exactly-once identity"/>
-        <field name="sequence" id="4" type="int64" description="1, 2, 3 ... for each client"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="Every sequence up to this one was answered to the client"/>
-        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table that routed it"/>
-        <field name="collectionId" id="7" type="int32" description="Collection"/>
-        <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index that the client had heard of when it sent this write for the first time; kept when it is sent again"/>
-        <field name="groupId" id="12" type="int32" sinceVersion="3" description="Group that the request is for; the null value = the one that owns its first point by the table of the node"/>
-        <group name="points" id="8" dimensionType="groupSizeEncoding" description="One for each point">
-            <field name="id" id="9" type="pointId" description="Point"/>
-            <field name="expectedVersion" id="11" type="int64" sinceVersion="2" description="Version that the point must have: a log index; -1 = it must not exist; the null value = any"/>
-        </group>
-    </sbe:message>
-    <sbe:message name="Get" id="24" description="Read: points by id">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="For AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection"/>
-        <field name="consistency" id="5" type="Consistency" description="How new the answer must be"/>
-        <field name="withVectors" id="6" type="BooleanType" description="Return vectors and payloads too"/>
-        <field name="groupId" id="9" type="int32" sinceVersion="3" description="Group that the request is for; the null value = the one that owns its first point by the table of the node"/>
-        <group name="points" id="7" dimensionType="groupSizeEncoding" description="One for each point">
-            <field name="id" id="8" type="pointId" description="Point"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
+        <field name="collectionId" id="7" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
+        <field name="groupId" id="12" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
+        <group name="points" id="8" dimensionType="groupSizeEncoding" description="Points to delete">
+            <field name="id" id="9" type="pointId" description="Point id"/>
+            <field name="expectedVersion" id="11" type="int64" sinceVersion="2" description="Required version; -1 = must not exist; null = any"/>
         </group>
     </sbe:message>
-    <sbe:message name="Search" id="25" description="Read: the k nearest points">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="Get" id="24" description="Reads points by id">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="For AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection"/>
-        <field name="k" id="5" type="int32" description="1 to the node's limit"/>
-        <field name="consistency" id="6" type="Consistency" description="How new the answer must be"/>
-        <field name="groupId" id="8" type="int32" sinceVersion="3" description="Group that is searched; the null value = the only one of a cluster with one, else the request is refused"/>
-        <field name="exact" id="13" type="BooleanType" sinceVersion="3" description="Compare every point, also where a graph would answer faster"/>
-        <field name="filter" id="9" type="IdFilter" sinceVersion="3" description="What filterIds mean"/>
-        <field name="ef" id="10" type="int32" sinceVersion="3" description="Candidates that a search of the graph keeps: more is slower and finds more of the true neighbours; 0 for the node's choice"/>
-        <field name="scoreLimit" id="11" type="float" sinceVersion="3" description="Worst score to return: least inner product or cosine, largest distance; NaN for none"/>
-        <data name="vector" id="7" type="varDataEncoding" description="dimension x float32"/>
-        <data name="filterIds" id="12" type="varDataEncoding" sinceVersion="3" description="16 bytes an id: upper 64 bits, then lower"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="consistency" id="5" type="Consistency" description="Consistency level"/>
+        <field name="withVectors" id="6" type="BooleanType" description="Whether to return vectors and payloads"/>
+        <field name="groupId" id="9" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
+        <group name="points" id="7" dimensionType="groupSizeEncoding" description="Points to read">
+            <field name="id" id="8" type="pointId" description="Point id"/>
+        </group>
     </sbe:message>
-    <sbe:message name="ListCollections" id="26" description="Read: the collections">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="Search" id="25" description="Finds the k nearest points">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="For AT_LEAST_POSITION"/>
-        <field name="consistency" id="4" type="Consistency" description="How new the answer must be"/>
-        <field name="groupId" id="5" type="int32" sinceVersion="3" description="Group whose collections are listed; the null value = group 0, which holds names but no points"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="k" id="5" type="int32" description="Maximum number of results, at least 1"/>
+        <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
+        <field name="groupId" id="8" type="int32" sinceVersion="3" description="Target group; may be null if there is one data group"/>
+        <field name="exact" id="13" type="BooleanType" sinceVersion="3" description="Whether to scan all points instead of using the graph"/>
+        <field name="filter" id="9" type="IdFilter" sinceVersion="3" description="How to apply filterIds"/>
+        <field name="ef" id="10" type="int32" sinceVersion="3" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
+        <field name="scoreLimit" id="11" type="float" sinceVersion="3" description="Minimum similarity or maximum distance; NaN = no limit"/>
+        <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
+        <data name="filterIds" id="12" type="varDataEncoding" sinceVersion="3" description="16 bytes per id: upper 64 bits, then lower"/>
     </sbe:message>
-    <sbe:message name="Status" id="27" description="Read: what this node knows of its group and of itself; always local">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="ListCollections" id="26" description="Lists the collections">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="groupId" id="3" type="int32" sinceVersion="3" description="Group that is asked about; the null value = group 0"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="consistency" id="4" type="Consistency" description="Consistency level"/>
+        <field name="groupId" id="5" type="int32" sinceVersion="3" description="Target group; null = the metadata group, which stores no points"/>
     </sbe:message>
-    <sbe:message name="RouteQuery" id="28" description="Read: the shard table if it is newer than the one held">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="Status" id="27" description="Reads the local status of a node and one of its replicas">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="heldEpoch" id="3" type="int64" description="Epoch of the table that the client holds, or -1"/>
-        <field name="takesChanges" id="4" type="BooleanType" sinceVersion="3" description="Whether what changed since that epoch is enough"/>
+        <field name="groupId" id="3" type="int32" sinceVersion="3" description="Target group; null = the metadata group"/>
     </sbe:message>
-    <sbe:message name="TimeAdvance" id="29" sinceVersion="2" description="A command that only a leader proposes, never a request: time has passed; clients that wrote nothing for long are forgotten">
-        <field name="elapsedMs" id="1" type="int64" description="Milliseconds of the leader's monotonic clock since its previous TimeAdvance"/>
-        <field name="expiryMs" id="2" type="int64" description="Clients that wrote nothing for so much replicated time are forgotten"/>
+    <sbe:message name="RouteQuery" id="28" description="Requests the shard table if it is newer than the client's">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="heldEpoch" id="3" type="int64" description="Epoch of the client's table, or -1"/>
+        <field name="takesChanges" id="4" type="BooleanType" sinceVersion="3" description="Whether the reply may contain only the changes since knownEpoch"/>
+    </sbe:message>
+    <sbe:message name="TimeAdvance" id="29" sinceVersion="2" description="Log command: advances the replicated clock and expires idle clients">
+        <field name="elapsedMs" id="1" type="int64" description="Time on the leader's monotonic clock since its previous TimeAdvance"/>
+        <field name="expiryMs" id="2" type="int64" description="Replicated time without writes after which a client's deduplication state expires"/>
     </sbe:message>
 
-    <sbe:message name="ChangeNode" id="75" sinceVersion="3" description="Write to group 0: a node joins the cluster or leaves it; the same again is a success">
-        <field name="sessionId" id="1" type="int64" description="Session at the node that proposed it"/>
+    <sbe:message name="ChangeNode" id="75" sinceVersion="3" description="Admin request: adds or removes a node; idempotent">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="With sequence: exactly-once identity"/>
-        <field name="sequence" id="4" type="int64" description="1, 2, 3 ... for each client"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="Every sequence up to this one was answered to the client"/>
-        <field name="knownIndex" id="6" type="int64" description="Highest log index that the client had heard of when it sent this write for the first time; kept when it is sent again"/>
-        <field name="nodeId" id="7" type="int32" description="Node, 0 to 32,767"/>
-        <field name="isForced" id="9" type="BooleanType" description="Of a node that leaves: whatever it holds, because it does not come back; else it is refused with NODE_NOT_EMPTY while it holds replicas"/>
-        <data name="endpoint" id="8" type="varStringEncoding" description="host:port of a node that joins; empty for one that leaves"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="knownIndex" id="6" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="nodeId" id="7" type="int32" description="Node id, 0 to 32,767"/>
+        <field name="isForced" id="9" type="BooleanType" description="Remove the node even if it hosts replicas, instead of failing with NODE_NOT_EMPTY"/>
+        <data name="endpoint" id="8" type="varStringEncoding" description="host:port of the node to add; empty to remove the node"/>
     </sbe:message>
-    <sbe:message name="FormCluster" id="71" sinceVersion="3" description="A command that only the leader of group 0 proposes: what the cluster was formed with">
-        <field name="shardCount" id="1" type="int32" description="Number of shards, a power of two; fixed for ever"/>
-        <field name="groupCount" id="2" type="int32" description="Number of data groups, with the ids from 1"/>
-        <field name="hashVersion" id="3" type="int32" description="Version of the hash that maps ids to shards"/>
+    <sbe:message name="FormCluster" id="71" sinceVersion="3" description="Metadata log command: records the cluster's bootstrap parameters">
+        <field name="shardCount" id="1" type="int32" description="Number of shards, a power of two; immutable"/>
+        <field name="groupCount" id="2" type="int32" description="Number of data groups; their ids start at 1"/>
+        <field name="hashVersion" id="3" type="int32" description="Version of the shard hash function"/>
     </sbe:message>
-    <sbe:message name="SetLimits" id="73" sinceVersion="3" description="A command that only a leader proposes: the limits by which the entries behind it are applied">
-        <field name="maxClients" id="1" type="int32" description="Clients whose writes the group remembers; 4,096 in a new log"/>
-        <field name="maxCollections" id="2" type="int32" description="Collections that may live at once; 64 in a new log"/>
+    <sbe:message name="SetLimits" id="73" sinceVersion="3" description="Log command: sets the limits for subsequent entries">
+        <field name="maxClients" id="1" type="int32" description="Maximum clients in the deduplication table; initially 4,096"/>
+        <field name="maxCollections" id="2" type="int32" description="Maximum number of collections; initially 64"/>
     </sbe:message>
-    <sbe:message name="SetCatalog" id="72" sinceVersion="3" description="A command that only the leader of a data group proposes: the collections as group 0 has them">
-        <field name="revision" id="1" type="int64" description="Index of the entry of group 0 that changed the collections last; an older one changes nothing"/>
-        <field name="nextCollectionId" id="2" type="int32" description="No collection had this id or a later one"/>
-        <group name="collections" id="3" dimensionType="groupSizeEncoding" description="All that there are, by ascending id">
-            <field name="collectionId" id="4" type="int32" description="Collection"/>
-            <field name="dimension" id="5" type="int32" description="Components of each vector"/>
-            <field name="metric" id="6" type="Metric" description="Comparison"/>
+    <sbe:message name="SetCatalog" id="72" sinceVersion="3" description="Data log command: copies the collection catalog from the metadata group">
+        <field name="revision" id="1" type="int64" description="Metadata log index of the last catalog change; older revisions are ignored"/>
+        <field name="nextCollectionId" id="2" type="int32" description="Next unassigned collection id"/>
+        <group name="collections" id="3" dimensionType="groupSizeEncoding" description="All collections, by ascending id">
+            <field name="collectionId" id="4" type="int32" description="Collection id"/>
+            <field name="dimension" id="5" type="int32" description="Vector dimension"/>
+            <field name="metric" id="6" type="Metric" description="Distance metric"/>
             <field name="elementType" id="7" type="ElementType" description="Component type"/>
-            <data name="name" id="8" type="varStringEncoding" description="Name"/>
+            <data name="name" id="8" type="varStringEncoding" description="Collection name"/>
         </group>
     </sbe:message>
 
-    <!-- replies .................................................................................................. -->
-    <sbe:message name="WriteReply" id="40" description="The write is committed and applied">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group that committed it"/>
-        <field name="index" id="4" type="int64" description="With groupId: the position to ask for when reading one's own write"/>
-        <field name="changed" id="5" type="int32" description="Points stored or removed; the collection id after CreateCollection"/>
-        <field name="duplicate" id="6" type="BooleanType" description="It had been applied before; this is the earlier outcome"/>
+    <!-- Replies -->
+    <sbe:message name="WriteReply" id="40" description="Confirms that a write is committed and applied">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Group that committed the write"/>
+        <field name="index" id="4" type="int64" description="Log index; pass it as minPosition to read this write"/>
+        <field name="changed" id="5" type="int32" description="Points written or deleted; for CreateCollection, the collection id"/>
+        <field name="duplicate" id="6" type="BooleanType" description="Whether this is the stored outcome of an earlier attempt"/>
     </sbe:message>
-    <sbe:message name="ErrorReply" id="41" description="The request was refused; nothing was done unless the code says that the outcome is unknown">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="code" id="3" type="ErrorCode" description="Why"/>
-        <field name="retryAfterMs" id="4" type="int32" description="Milliseconds to wait before a retry; -1 if a retry cannot help"/>
-        <field name="leaderNodeId" id="5" type="int32" description="For NOT_LEADER; -1 if unknown"/>
-        <field name="tableEpoch" id="6" type="int64" description="For NOT_OWNER: the newer epoch"/>
-        <field name="point" id="8" type="int32" sinceVersion="2" description="For VERSION_MISMATCH: place in the request of the first point with another version, from 0; else -1"/>
-        <field name="currentVersion" id="9" type="int64" sinceVersion="2" description="For VERSION_MISMATCH: the version of that point, -1 if there is none; else the null value"/>
-        <data name="text" id="7" type="varStringEncoding" description="For people: what was wrong and what to do"/>
+    <sbe:message name="ErrorReply" id="41" description="Reports a failed request, which had no effect unless the code indicates an unknown outcome">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="code" id="3" type="ErrorCode" description="Reason"/>
+        <field name="retryAfterMs" id="4" type="int32" description="Delay before retrying; -1 if not retryable"/>
+        <field name="leaderNodeId" id="5" type="int32" description="NOT_LEADER: the leader, or -1 if unknown"/>
+        <field name="tableEpoch" id="6" type="int64" description="NOT_OWNER: epoch of the newer shard table"/>
+        <field name="point" id="8" type="int32" sinceVersion="2" description="VERSION_MISMATCH: zero-based index of the first mismatching point; otherwise -1"/>
+        <field name="currentVersion" id="9" type="int64" sinceVersion="2" description="VERSION_MISMATCH: that point's version, or -1 if missing; otherwise null"/>
+        <data name="text" id="7" type="varStringEncoding" description="Human-readable details"/>
     </sbe:message>
-    <sbe:message name="GetReply" id="42" description="Points by id, in the order asked">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group that answered"/>
-        <field name="index" id="4" type="int64" description="Position that the answer saw"/>
-        <field name="dimension" id="5" type="int32" description="Components of each vector; 0 if none were asked for"/>
-        <field name="moment" id="12" type="int64" sinceVersion="3" description="Answer to Scroll: what the next page asks for, to be of the same moment; the null value otherwise"/>
-        <field name="more" id="13" type="int32" sinceVersion="3" description="Answer to Scroll: 1 if points follow, 0 if not; the null value otherwise"/>
-        <field name="shardCount" id="14" type="int32" sinceVersion="3" description="Answer to the first page of a Scroll: Number of shards that the answer covers"/>
-        <field name="shardsHash" id="15" type="int64" sinceVersion="3" description="Answer to the first page of a Scroll: Order-free hash of them: with shardCount it shows that groups answered for all shards, and each for once"/>
-        <group name="points" id="6" dimensionType="groupSizeEncoding" description="One for each id asked, or for each point of the page">
-            <field name="id" id="7" type="pointId" description="Point"/>
-            <field name="version" id="8" type="int64" description="Log index of the write that stored it, or -1 if absent"/>
-            <field name="payloadLength" id="9" type="int32" description="Bytes of this point's payload in payloads"/>
+    <sbe:message name="GetReply" id="42" description="Returns points for Get, in request order, or one page for Scroll">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Responding group"/>
+        <field name="index" id="4" type="int64" description="Log index that the read observed"/>
+        <field name="dimension" id="5" type="int32" description="Vector dimension; 0 if vectors were not requested"/>
+        <field name="moment" id="12" type="int64" sinceVersion="3" description="Scroll: value to send for the next page; otherwise null"/>
+        <field name="more" id="13" type="int32" sinceVersion="3" description="Scroll: 1 if more points follow, 0 if not; otherwise null"/>
+        <field name="shardCount" id="14" type="int32" sinceVersion="3" description="First Scroll page: number of shards covered"/>
+        <field name="shardsHash" id="15" type="int64" sinceVersion="3" description="First Scroll page: order-independent hash of those shards"/>
+        <group name="points" id="6" dimensionType="groupSizeEncoding" description="One element per requested id or scrolled point">
+            <field name="id" id="7" type="pointId" description="Point id"/>
+            <field name="version" id="8" type="int64" description="Log index of the point's last write; -1 if missing"/>
+            <field name="payloadLength" id="9" type="int32" description="Payload length in bytes"/>
         </group>
-        <data name="vectors" id="10" type="varDataEncoding" description="For each present point: dimension x float32"/>
-        <data name="payloads" id="11" type="varDataEncoding" description="The payloads, one after the other"/>
+        <data name="vectors" id="10" type="varDataEncoding" description="dimension float32 values per existing point"/>
+        <data name="payloads" id="11" type="varDataEncoding" description="Concatenated payloads"/>
     </sbe:message>
-    <sbe:message name="SearchReply" id="43" description="The nearest points, nearest first">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group that answered"/>
-        <field name="index" id="4" type="int64" description="Position that the answer saw"/>
-        <field name="tableEpoch" id="5" type="int64" description="Epoch of the table that the answer covers"/>
-        <field name="shardCount" id="6" type="int32" description="Number of shards that the answer covers"/>
-        <field name="scanned" id="7" type="int64" description="Points compared"/>
-        <field name="shardsHash" id="12" type="int64" sinceVersion="3" description="Order-free hash of the shards that the answer covers: with shardCount it shows that groups answered for all shards, and each for once"/>
-        <field name="exact" id="14" type="BooleanType" sinceVersion="3" description="No live point that the request asked for is nearer than those returned"/>
-        <field name="ef" id="13" type="int32" sinceVersion="3" description="Candidates that the search of the graph kept; 0 if it was not asked"/>
-        <group name="hits" id="8" dimensionType="groupSizeEncoding" description="At most k">
-            <field name="id" id="9" type="pointId" description="Point"/>
-            <field name="score" id="10" type="float" description="Inner product, cosine or distance, by the metric"/>
-            <field name="version" id="11" type="int64" description="Log index of the write that stored it"/>
+    <sbe:message name="SearchReply" id="43" description="Returns the results of Search">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Responding group"/>
+        <field name="index" id="4" type="int64" description="Log index that the read observed"/>
+        <field name="tableEpoch" id="5" type="int64" description="Epoch of the shard table used"/>
+        <field name="shardCount" id="6" type="int32" description="Number of shards covered"/>
+        <field name="scanned" id="7" type="int64" description="Number of points compared"/>
+        <field name="shardsHash" id="12" type="int64" sinceVersion="3" description="Order-independent hash of the shards covered"/>
+        <field name="exact" id="14" type="BooleanType" sinceVersion="3" description="Whether the results are exact"/>
+        <field name="ef" id="13" type="int32" sinceVersion="3" description="Candidate list size; 0 if the graph was not used"/>
+        <group name="hits" id="8" dimensionType="groupSizeEncoding" description="Up to k results, nearest first">
+            <field name="id" id="9" type="pointId" description="Point id"/>
+            <field name="score" id="10" type="float" description="Similarity or distance, depending on the metric"/>
+            <field name="version" id="11" type="int64" description="Log index of the point's last write"/>
         </group>
-        <data name="sealedShards" id="15" type="varDataEncoding" sinceVersion="3" description="Numbers of those of the shards that are being handed over and that nobody writes to now, 2 bytes each: one that another group names too was answered for twice, with the same points"/>
+        <data name="sealedShards" id="15" type="varDataEncoding" sinceVersion="3" description="Covered shards that are sealed for migration, 2 bytes each"/>
     </sbe:message>
-    <sbe:message name="CollectionsReply" id="44" description="The collections">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group that answered"/>
-        <field name="index" id="4" type="int64" description="Position that the answer saw"/>
-        <group name="collections" id="5" dimensionType="groupSizeEncoding" description="By ascending id">
-            <field name="collectionId" id="6" type="int32" description="Collection"/>
-            <field name="dimension" id="7" type="int32" description="Components of each vector"/>
-            <field name="metric" id="8" type="Metric" description="Comparison"/>
+    <sbe:message name="CollectionsReply" id="44" description="Returns the results of ListCollections">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Responding group"/>
+        <field name="index" id="4" type="int64" description="Log index that the read observed"/>
+        <group name="collections" id="5" dimensionType="groupSizeEncoding" description="Collections, by ascending id">
+            <field name="collectionId" id="6" type="int32" description="Collection id"/>
+            <field name="dimension" id="7" type="int32" description="Vector dimension"/>
+            <field name="metric" id="8" type="Metric" description="Distance metric"/>
             <field name="elementType" id="9" type="ElementType" description="Component type"/>
-            <field name="points" id="10" type="int64" description="Live points"/>
-            <data name="name" id="11" type="varStringEncoding" description="Name"/>
+            <field name="points" id="10" type="int64" description="Number of live points"/>
+            <data name="name" id="11" type="varStringEncoding" description="Collection name"/>
         </group>
     </sbe:message>
-    <sbe:message name="StatusReply" id="45" description="What this node knows of its group and of itself">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="nodeId" id="3" type="int32" description="This node"/>
-        <field name="groupId" id="4" type="int32" description="Group"/>
-        <field name="leaderNodeId" id="5" type="int32" description="Leader as known here, or -1"/>
+    <sbe:message name="StatusReply" id="45" description="Returns the status of a node and one of its replicas">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="nodeId" id="3" type="int32" description="Responding node"/>
+        <field name="groupId" id="4" type="int32" description="Raft group id"/>
+        <field name="leaderNodeId" id="5" type="int32" description="Last known leader, or -1"/>
         <field name="term" id="6" type="int64" description="Current term"/>
-        <field name="lastIndex" id="7" type="int64" description="Last entry of the log here"/>
-        <field name="durableIndex" id="8" type="int64" description="Last entry that is on disk here by the sync policy"/>
-        <field name="commitIndex" id="9" type="int64" description="Last entry known to be committed"/>
-        <field name="appliedIndex" id="10" type="int64" description="Last entry applied"/>
-        <field name="stateHash" id="11" type="int64" description="Hash of the applied state; equal on replicas at equal appliedIndex"/>
-        <field name="points" id="12" type="int64" description="Live points of all collections"/>
-        <field name="processId" id="13" type="int64" description="Process id of the node"/>
-        <data name="syncPolicy" id="14" type="varStringEncoding" description="force, async or none"/>
-        <data name="dataDirectory" id="15" type="varStringEncoding" description="Where its data lies"/>
-        <data name="version" id="16" type="varStringEncoding" description="Version of Grape"/>
+        <field name="lastIndex" id="7" type="int64" description="Last index in the local log"/>
+        <field name="durableIndex" id="8" type="int64" description="Last index that is durable under the sync policy"/>
+        <field name="commitIndex" id="9" type="int64" description="Last index known to be committed"/>
+        <field name="appliedIndex" id="10" type="int64" description="Last applied index"/>
+        <field name="stateHash" id="11" type="int64" description="Hash of the applied state; equal on replicas with the same appliedIndex"/>
+        <field name="points" id="12" type="int64" description="Number of live points in all collections"/>
+        <field name="processId" id="13" type="int64" description="Node's process id"/>
+        <data name="syncPolicy" id="14" type="varStringEncoding" description="Name of the journal sync policy"/>
+        <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
+        <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
     </sbe:message>
-    <sbe:message name="RouteReply" id="46" description="The shard table">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="epoch" id="3" type="int64" description="Of the table; the data are empty if it is not newer than the one held"/>
-        <field name="hashVersion" id="4" type="int32" description="Version of the hash that maps ids to shards"/>
-        <field name="shardCount" id="5" type="int32" description="Power of two"/>
-        <field name="baseEpoch" id="13" type="int64" sinceVersion="3" description="Epoch of the table that the changes are of; -1 if the reply holds the whole table, or none"/>
-        <group name="groups" id="6" dimensionType="groupSizeEncoding" description="The groups">
-            <field name="groupId" id="7" type="int32" description="Group"/>
+    <sbe:message name="RouteReply" id="46" description="Returns the shard table and each group's leader">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="epoch" id="3" type="int64" description="Table epoch; the table is omitted unless newer than knownEpoch"/>
+        <field name="hashVersion" id="4" type="int32" description="Version of the shard hash function"/>
+        <field name="shardCount" id="5" type="int32" description="Number of shards, a power of two"/>
+        <field name="baseEpoch" id="13" type="int64" sinceVersion="3" description="Epoch that changes applies to; -1 if the reply is not a delta"/>
+        <group name="groups" id="6" dimensionType="groupSizeEncoding" description="Raft groups">
+            <field name="groupId" id="7" type="int32" description="Raft group id"/>
             <field name="leaderNodeId" id="8" type="int32" description="Leader, or -1"/>
-            <field name="leaderTerm" id="12" type="int64" sinceVersion="3" description="Term in which it leads"/>
-            <field name="commitIndex" id="13" type="int64" sinceVersion="3" description="Last entry of the group that this node knows to be committed; 0 if it holds no replica"/>
-            <data name="members" id="10" type="varDataEncoding" description="Node ids of the group's replicas, int32 each"/>
+            <field name="leaderTerm" id="12" type="int64" sinceVersion="3" description="Leader's term"/>
+            <field name="commitIndex" id="13" type="int64" sinceVersion="3" description="Node's commit index; 0 if it hosts no replica"/>
+            <data name="members" id="10" type="varDataEncoding" description="Node id of each replica, as int32"/>
         </group>
-        <data name="shardToGroup" id="9" type="varDataEncoding" description="shardCount x int16: owner of each shard"/>
-        <data name="shardEpochs" id="11" type="varDataEncoding" description="shardCount x int64: rises by one with each change of a shard's owner"/>
-        <data name="changes" id="14" type="varDataEncoding" sinceVersion="3" description="14 bytes for each shard that changed since baseEpoch: int32 shard, int16 owner, int64 epoch"/>
+        <data name="shardToGroup" id="9" type="varDataEncoding" description="Owner of each shard, as int16"/>
+        <data name="shardEpochs" id="11" type="varDataEncoding" description="Epoch of each shard, as int64; incremented when its owner changes"/>
+        <data name="changes" id="14" type="varDataEncoding" sinceVersion="3" description="Per shard changed since baseEpoch: int32 shard, int16 owner, int64 epoch"/>
     </sbe:message>
 
-    <!-- Raft; Ongaro and Ousterhout, extended version, and Ongaro's thesis ........................................... -->
-    <sbe:message name="VoteRequest" id="60" description="Asks for a vote, or for the promise of one (pre-vote)">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <!-- Raft; see Ongaro and Ousterhout (2014) and Ongaro's dissertation -->
+    <sbe:message name="VoteRequest" id="60" description="Raft: requests a vote or pre-vote">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Candidate"/>
-        <field name="incarnation" id="3" type="int64" description="Of the candidate's process and data"/>
-        <field name="term" id="4" type="int64" description="Term of the election; for a pre-vote the term that would follow"/>
-        <field name="lastLogIndex" id="5" type="int64" description="Of the candidate"/>
-        <field name="lastLogTerm" id="6" type="int64" description="Of the candidate"/>
-        <field name="preVote" id="7" type="BooleanType" description="Promise only; changes no state"/>
-        <field name="leadershipTransfer" id="8" type="BooleanType" description="The leader asked for this election; stickiness does not apply"/>
-        <field name="diskId" id="9" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Election term; for a pre-vote, the proposed next term"/>
+        <field name="lastLogIndex" id="5" type="int64" description="Index of the candidate's last entry"/>
+        <field name="lastLogTerm" id="6" type="int64" description="Term of the candidate's last entry"/>
+        <field name="preVote" id="7" type="BooleanType" description="Whether this is a pre-vote, which changes no state"/>
+        <field name="leadershipTransfer" id="8" type="BooleanType" description="Whether the leader requested this election, which overrides leader stickiness"/>
+        <field name="diskId" id="9" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="VoteReply" id="61" description="Answers VoteRequest">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="VoteReply" id="61" description="Raft: reply to VoteRequest">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Voter"/>
-        <field name="incarnation" id="3" type="int64" description="Of the voter"/>
-        <field name="term" id="4" type="int64" description="Of the voter, or the asked term when a pre-vote is granted"/>
-        <field name="granted" id="5" type="BooleanType" description="The vote is given and durable"/>
-        <field name="preVote" id="6" type="BooleanType" description="As in the request"/>
-        <field name="diskId" id="7" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Voter's term, or the requested term if a pre-vote is granted"/>
+        <field name="granted" id="5" type="BooleanType" description="Whether the vote is granted; a real vote is persisted first"/>
+        <field name="preVote" id="6" type="BooleanType" description="Copied from the request"/>
+        <field name="diskId" id="7" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="AppendEntries" id="62" description="Replicates entries; without entries it probes or is a heartbeat">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="AppendEntries" id="62" description="Raft: replicates entries; a probe or heartbeat if empty">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
-        <field name="incarnation" id="3" type="int64" description="Of the leader"/>
-        <field name="term" id="4" type="int64" description="Of the leader"/>
-        <field name="prevLogIndex" id="5" type="int64" description="Index before the first entry"/>
-        <field name="prevLogTerm" id="6" type="int64" description="Term of that entry"/>
-        <field name="leaderCommit" id="7" type="int64" description="Commit index of the leader"/>
-        <field name="requestId" id="8" type="int64" description="Rises by one with every append to this peer in this term"/>
-        <field name="readId" id="9" type="int64" description="Confirmation round of linearizable reads; echoed"/>
-        <field name="diskId" id="15" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
-        <group name="entries" id="10" dimensionType="groupSizeEncoding" description="In index order, contiguous from prevLogIndex + 1">
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Leader's term"/>
+        <field name="prevLogIndex" id="5" type="int64" description="Index of the entry preceding the new ones"/>
+        <field name="prevLogTerm" id="6" type="int64" description="Term at prevLogIndex"/>
+        <field name="leaderCommit" id="7" type="int64" description="Leader's commit index"/>
+        <field name="requestId" id="8" type="int64" description="Incremented for each append to this peer in this term"/>
+        <field name="readId" id="9" type="int64" description="ReadIndex confirmation round; echoed in the reply"/>
+        <field name="diskId" id="15" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <group name="entries" id="10" dimensionType="groupSizeEncoding" description="Consecutive entries starting at prevLogIndex + 1">
             <field name="term" id="11" type="int64" description="Term of the entry"/>
-            <field name="entryType" id="12" type="EntryType" description="Kind"/>
-            <field name="length" id="13" type="int32" description="Bytes of the entry in payloads"/>
+            <field name="entryType" id="12" type="EntryType" description="Entry type"/>
+            <field name="length" id="13" type="int32" description="Length of the entry's payload in bytes"/>
         </group>
-        <data name="payloads" id="14" type="varDataEncoding" description="The entries' bytes, one after the other"/>
+        <data name="payloads" id="14" type="varDataEncoding" description="Concatenated entry payloads"/>
     </sbe:message>
-    <sbe:message name="AppendReply" id="63" description="Answers AppendEntries, once what it claims is durable">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="AppendReply" id="63" description="Raft: reply to AppendEntries, sent once the acknowledged state is durable">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Follower"/>
-        <field name="incarnation" id="3" type="int64" description="Of the follower"/>
-        <field name="term" id="4" type="int64" description="Of the follower"/>
-        <field name="outcome" id="5" type="AppendOutcome" description="What happened"/>
-        <field name="matchIndex" id="6" type="int64" description="prevLogIndex + number of entries, when accepted"/>
-        <field name="requestId" id="7" type="int64" description="Of the append"/>
-        <field name="readId" id="8" type="int64" description="Of the append"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Follower's term"/>
+        <field name="outcome" id="5" type="AppendOutcome" description="Result of the append"/>
+        <field name="matchIndex" id="6" type="int64" description="If accepted: prevLogIndex plus the number of entries"/>
+        <field name="requestId" id="7" type="int64" description="Copied from the request"/>
+        <field name="readId" id="8" type="int64" description="Copied from the request"/>
         <field name="hintTerm" id="9" type="int64" description="On conflict: term of the follower's entry at prevLogIndex, or -1"/>
         <field name="hintIndex" id="10" type="int64" description="On conflict: first index of that term, or last index + 1"/>
-        <field name="diskId" id="11" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
-        <field name="lossKnown" id="12" type="int32" sinceVersion="2" description="1 if the follower knows that it may hold less than it once acknowledged: it is under repair, or its sync policy promises less"/>
-        <field name="isBehind" id="13" type="int32" sinceVersion="3" description="1 if the follower does not apply in time what is committed, or has only just begun to: if it led, clients would wait for it"/>
-        <field name="promiseNs" id="14" type="int64" sinceVersion="4" description="For so long after it has heard its leader the follower helps to elect no other, even across a restart; 0 if it promises nothing. Leases rest on it"/>
+        <field name="diskId" id="11" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="lossKnown" id="12" type="int32" sinceVersion="2" description="1 if the follower may have lost acknowledged entries because it is under repair or uses a relaxed sync policy"/>
+        <field name="isBehind" id="13" type="int32" sinceVersion="3" description="1 if the follower's state machine is lagging or has just started, so that clients would wait if it became leader"/>
+        <field name="promiseNs" id="14" type="int64" sinceVersion="4" description="Time after leader contact during which the follower votes for no other node, even across a restart; 0 if none. Leader leases depend on it"/>
     </sbe:message>
-    <sbe:message name="TimeoutNow" id="64" description="The leader asks a caught-up voter to stand for election at once (leadership transfer)">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="TimeoutNow" id="64" description="Raft: transfers leadership by making an up-to-date voter start an election">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
-        <field name="incarnation" id="3" type="int64" description="Of the leader"/>
-        <field name="term" id="4" type="int64" description="Of the leader"/>
-        <field name="diskId" id="5" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Leader's term"/>
+        <field name="diskId" id="5" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="InstallSnapshot" id="65" description="One chunk of a snapshot, for a follower whose entries the leader no longer holds">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="InstallSnapshot" id="65" description="Raft: sends a snapshot chunk to a follower that needs compacted entries">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
-        <field name="incarnation" id="3" type="int64" description="Of the leader"/>
-        <field name="term" id="4" type="int64" description="Of the leader"/>
-        <field name="requestId" id="5" type="int64" description="As in AppendEntries, from the same sequence"/>
-        <field name="readId" id="6" type="int64" description="As in AppendEntries"/>
-        <field name="snapshotIndex" id="7" type="int64" description="Last index that the snapshot covers"/>
-        <field name="snapshotTerm" id="8" type="int64" description="Term of that entry"/>
-        <field name="totalLength" id="9" type="int64" description="Bytes of the whole snapshot"/>
-        <field name="chunkOffset" id="10" type="int64" description="Where this chunk begins in it"/>
-        <field name="diskId" id="13" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
-        <data name="configuration" id="11" type="varDataEncoding" description="Members as of snapshotIndex: a GroupConfiguration, header included"/>
-        <data name="chunk" id="12" type="varDataEncoding" description="The bytes; empty asks how far the follower is"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Leader's term"/>
+        <field name="requestId" id="5" type="int64" description="Shares the counter of AppendEntries.requestId"/>
+        <field name="readId" id="6" type="int64" description="See AppendEntries.readId"/>
+        <field name="snapshotIndex" id="7" type="int64" description="Last index included in the snapshot"/>
+        <field name="snapshotTerm" id="8" type="int64" description="Term at snapshotIndex"/>
+        <field name="totalLength" id="9" type="int64" description="Snapshot length in bytes"/>
+        <field name="chunkOffset" id="10" type="int64" description="Offset of this chunk in the snapshot"/>
+        <field name="diskId" id="13" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <data name="configuration" id="11" type="varDataEncoding" description="Membership at snapshotIndex: a GroupConfiguration, including its header"/>
+        <data name="chunk" id="12" type="varDataEncoding" description="Snapshot bytes; empty to query the follower's progress"/>
     </sbe:message>
-    <sbe:message name="InstallSnapshotReply" id="66" description="Answers InstallSnapshot">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="InstallSnapshotReply" id="66" description="Raft: reply to InstallSnapshot">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Follower"/>
-        <field name="incarnation" id="3" type="int64" description="Of the follower"/>
-        <field name="term" id="4" type="int64" description="Of the follower"/>
-        <field name="requestId" id="5" type="int64" description="Of the chunk"/>
-        <field name="readId" id="6" type="int64" description="Of the chunk"/>
-        <field name="snapshotIndex" id="7" type="int64" description="Of the chunk"/>
-        <field name="nextOffset" id="8" type="int64" description="Where the next chunk must begin"/>
-        <field name="installed" id="9" type="BooleanType" description="The snapshot, or newer state, is durable here"/>
-        <field name="diskId" id="10" type="int64" sinceVersion="2" description="Of the sender's data directory, drawn at random when it was made; 0 if it has none"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="term" id="4" type="int64" description="Follower's term"/>
+        <field name="requestId" id="5" type="int64" description="Copied from the request"/>
+        <field name="readId" id="6" type="int64" description="Copied from the request"/>
+        <field name="snapshotIndex" id="7" type="int64" description="Copied from the request"/>
+        <field name="nextOffset" id="8" type="int64" description="Offset of the next expected chunk"/>
+        <field name="installed" id="9" type="BooleanType" description="Whether the snapshot, or newer state, is durable on the follower"/>
+        <field name="diskId" id="10" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="Introduction" id="69" sinceVersion="2" description="A node says which life of which disk it is, and is told what the receiver knows of it">
-        <field name="groupId" id="1" type="int32" description="Group"/>
+    <sbe:message name="Introduction" id="69" sinceVersion="2" description="Raft: announces a node's storage id and incarnation, or returns a verdict on them">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Sender"/>
-        <field name="incarnation" id="3" type="int64" description="Of the sender"/>
-        <field name="diskId" id="4" type="int64" description="Of the sender"/>
-        <field name="verdict" id="5" type="LifeVerdict" description="ASKED, or what the sender knows of the receiver"/>
-        <field name="subjectDiskId" id="6" type="int64" description="The disk that the verdict is about; 0 when ASKED"/>
-        <field name="subjectIncarnation" id="7" type="int64" description="The life that the verdict is about; 0 when ASKED"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="diskId" id="4" type="int64" description="Sender's storage id"/>
+        <field name="verdict" id="5" type="LifeVerdict" description="REQUEST, or the result of checking the receiver's identity"/>
+        <field name="subjectDiskId" id="6" type="int64" description="Storage id that was checked; 0 for REQUEST"/>
+        <field name="subjectIncarnation" id="7" type="int64" description="Incarnation that was checked; 0 for REQUEST"/>
     </sbe:message>
-    <sbe:message name="NodeHeartbeat" id="67" sinceVersion="2" description="The heartbeats of all groups that one node leads, to one peer; without groups it says that the node lives">
-        <field name="sourceNodeId" id="1" type="int32" description="Leader of every group named"/>
-        <field name="incarnation" id="2" type="int64" description="Of the sender"/>
-        <field name="diskId" id="11" type="int64" description="Of the sender's data directory; 0 if it has none"/>
-        <group name="groups" id="3" dimensionType="groupSizeEncoding" description="Only those whose heartbeat is due and that have nothing else to send">
-            <field name="groupId" id="4" type="int32" description="Group"/>
-            <field name="term" id="5" type="int64" description="Of the leader"/>
-            <field name="index" id="6" type="int64" description="The lesser of the leader's commit index and what it knows to be durable at the peer"/>
-            <field name="indexTerm" id="7" type="int64" description="Term of the leader's entry at index; the peer commits up to index only if its own entry has it too"/>
-            <field name="requestId" id="8" type="int64" description="As in AppendEntries, from the same sequence; echoed"/>
-            <field name="readId" id="9" type="int64" description="As in AppendEntries; echoed"/>
-            <field name="state" id="10" type="BeatState" description="AWAKE, or HIBERNATING to ask the peer to rest at index"/>
-        </group>
-    </sbe:message>
-    <sbe:message name="NodeHeartbeatReply" id="68" sinceVersion="2" description="Answers NodeHeartbeat; claims nothing about the sender's disk">
-        <field name="sourceNodeId" id="1" type="int32" description="Follower of every group named"/>
-        <field name="incarnation" id="2" type="int64" description="Of the sender"/>
-        <field name="diskId" id="9" type="int64" description="Of the sender's data directory; 0 if it has none"/>
-        <group name="groups" id="3" dimensionType="groupSizeEncoding" description="The groups of the heartbeat that are known here and of the sender's term">
-            <field name="groupId" id="4" type="int32" description="Group"/>
-            <field name="term" id="5" type="int64" description="Of the follower"/>
-            <field name="requestId" id="6" type="int64" description="Of the heartbeat; 0 for WOKEN"/>
-            <field name="readId" id="7" type="int64" description="Of the heartbeat; 0 for WOKEN"/>
-            <field name="state" id="8" type="BeatState" description="Whether the follower rests"/>
+    <sbe:message name="NodeHeartbeat" id="67" sinceVersion="2" description="Raft: batches the heartbeats of all groups for one peer; signals liveness if empty">
+        <field name="sourceNodeId" id="1" type="int32" description="Leader of the listed groups"/>
+        <field name="incarnation" id="2" type="int64" description="Sender's incarnation"/>
+        <field name="diskId" id="11" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <group name="groups" id="3" dimensionType="groupSizeEncoding" description="Groups with a heartbeat due and nothing else to send">
+            <field name="groupId" id="4" type="int32" description="Raft group id"/>
+            <field name="term" id="5" type="int64" description="Leader's term"/>
+            <field name="index" id="6" type="int64" description="Minimum of the leader's commit index and the peer's match index"/>
+            <field name="indexTerm" id="7" type="int64" description="Term of the leader's entry at index; the peer commits up to index only if its own entry matches"/>
+            <field name="requestId" id="8" type="int64" description="Shares the counter of AppendEntries.requestId"/>
+            <field name="readId" id="9" type="int64" description="See AppendEntries.readId"/>
+            <field name="state" id="10" type="BeatState" description="AWAKE, or HIBERNATING to request hibernation at index"/>
         </group>
     </sbe:message>
-    <sbe:message name="GroupConfiguration" id="70" description="Members of a group: payload of a CONFIGURATION entry; in force from the moment it is in the log">
-        <group name="voters" id="1" dimensionType="groupSizeEncoding" description="Voters, or the new voters during a change">
-            <field name="nodeId" id="2" type="int32" description="Node"/>
-            <field name="diskId" id="7" type="int64" sinceVersion="2" description="The one disk that is this member; 0 until the leader has heard from it"/>
+    <sbe:message name="NodeHeartbeatReply" id="68" sinceVersion="2" description="Raft: reply to NodeHeartbeat; acknowledges no entries">
+        <field name="sourceNodeId" id="1" type="int32" description="Follower in the listed groups"/>
+        <field name="incarnation" id="2" type="int64" description="Sender's incarnation"/>
+        <field name="diskId" id="9" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <group name="groups" id="3" dimensionType="groupSizeEncoding" description="Groups from the heartbeat that the follower hosts and whose term matches">
+            <field name="groupId" id="4" type="int32" description="Raft group id"/>
+            <field name="term" id="5" type="int64" description="Follower's term"/>
+            <field name="requestId" id="6" type="int64" description="Copied from the heartbeat; 0 for WOKEN"/>
+            <field name="readId" id="7" type="int64" description="Copied from the heartbeat; 0 for WOKEN"/>
+            <field name="state" id="8" type="BeatState" description="Follower's hibernation state"/>
         </group>
-        <group name="outgoing" id="3" dimensionType="groupSizeEncoding" description="The old voters during a change; else none">
-            <field name="nodeId" id="4" type="int32" description="Node"/>
-            <field name="diskId" id="8" type="int64" sinceVersion="2" description="The one disk that is this member; 0 until the leader has heard from it"/>
+    </sbe:message>
+    <sbe:message name="GroupConfiguration" id="70" description="Raft: group membership in a CONFIGURATION entry; effective once appended">
+        <group name="voters" id="1" dimensionType="groupSizeEncoding" description="Voters; during joint consensus, the new voters">
+            <field name="nodeId" id="2" type="int32" description="Node id"/>
+            <field name="diskId" id="7" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
         </group>
-        <group name="learners" id="5" dimensionType="groupSizeEncoding" description="Nodes that receive the log and do not vote">
-            <field name="nodeId" id="6" type="int32" description="Node"/>
-            <field name="diskId" id="9" type="int64" sinceVersion="2" description="The one disk that is this member; 0 until the leader has heard from it"/>
+        <group name="outgoing" id="3" dimensionType="groupSizeEncoding" description="Old voters during joint consensus; otherwise empty">
+            <field name="nodeId" id="4" type="int32" description="Node id"/>
+            <field name="diskId" id="8" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+        </group>
+        <group name="learners" id="5" dimensionType="groupSizeEncoding" description="Members that receive the log but do not vote">
+            <field name="nodeId" id="6" type="int32" description="Node id"/>
+            <field name="diskId" id="9" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
         </group>
     </sbe:message>
 
-    <!-- hand-off of shards ....................................................................................... -->
-    <sbe:message name="MigrationCommand" id="90" sinceVersion="3" description="A command that only the leader of group 0 proposes: a step of a migration, which changes nothing where it does not apply any more">
-        <field name="action" id="1" type="MigrationAction" description="Which step"/>
-        <field name="shard" id="2" type="int32" description="That moves"/>
-        <field name="migrationId" id="3" type="int64" description="1, 2, 3 ... for each shard"/>
-        <field name="source" id="4" type="int32" description="START: group that hands it over"/>
-        <field name="destination" id="5" type="int32" description="START: group that takes it"/>
+    <!-- Shard migration, rebalancing and consistency checks -->
+    <sbe:message name="MigrationCommand" id="90" sinceVersion="3" description="Metadata log command: advances a shard migration; ignored if stale">
+        <field name="action" id="1" type="MigrationAction" description="Migration step"/>
+        <field name="shard" id="2" type="int32" description="Shard to migrate"/>
+        <field name="migrationId" id="3" type="int64" description="Per-shard migration number, starting at 1"/>
+        <field name="source" id="4" type="int32" description="START: source group"/>
+        <field name="destination" id="5" type="int32" description="START: destination group"/>
     </sbe:message>
-    <sbe:message name="HandoffCommand" id="91" sinceVersion="3" description="A command that only the leader of a data group proposes: its part of a migration">
-        <field name="action" id="1" type="HandoffAction" description="Which part"/>
-        <field name="shard" id="2" type="int32" description="That moves"/>
-        <field name="migrationId" id="3" type="int64" description="Of group 0"/>
-        <field name="otherGroup" id="4" type="int32" description="Source for a destination, destination for a source"/>
-        <field name="shardEpoch" id="5" type="int64" description="OWN and DROP: epoch of the shard after the commit"/>
-        <field name="sealedIndex" id="6" type="int64" description="VERIFY: index at which the source was sealed"/>
-        <field name="rows" id="7" type="int64" description="VERIFY: rows of the shard then"/>
-        <field name="digestHigh" id="8" type="int64" description="VERIFY: upper half of the order-free digest of these rows"/>
-        <field name="digestLow" id="9" type="int64" description="VERIFY: lower half"/>
+    <sbe:message name="HandoffCommand" id="91" sinceVersion="3" description="Data log command: applies a migration step in the source or destination group">
+        <field name="action" id="1" type="HandoffAction" description="Migration step"/>
+        <field name="shard" id="2" type="int32" description="Shard to migrate"/>
+        <field name="migrationId" id="3" type="int64" description="Migration number assigned by the metadata group"/>
+        <field name="otherGroup" id="4" type="int32" description="The other group in the migration"/>
+        <field name="shardEpoch" id="5" type="int64" description="OWN and DROP: shard epoch after the commit"/>
+        <field name="sealedIndex" id="6" type="int64" description="VERIFY: source log index at which the shard was sealed"/>
+        <field name="rows" id="7" type="int64" description="VERIFY: row count at sealedIndex"/>
+        <field name="digestHigh" id="8" type="int64" description="VERIFY: upper 64 bits of the order-independent row digest"/>
+        <field name="digestLow" id="9" type="int64" description="VERIFY: lower 64 bits of the digest"/>
     </sbe:message>
-    <sbe:message name="ImportChunk" id="92" sinceVersion="3" description="A command that only the leader of a destination proposes: rows of a shard that comes in; sent to it by the leader of the source where it has no replica of that">
-        <field name="shard" id="1" type="int32" description="That moves"/>
-        <field name="migrationId" id="2" type="int64" description="Of group 0"/>
-        <field name="from" id="3" type="int64" description="Index at the source up to which the destination must hold all"/>
-        <field name="to" id="4" type="int64" description="Index at the source up to which it does after the round's end"/>
-        <field name="attempt" id="5" type="int64" description="Rises with each try of a round"/>
-        <field name="number" id="6" type="int32" description="Of the chunk in the attempt: 0, 1, 2 ..."/>
-        <field name="rowCount" id="7" type="int32" description="Rows and deletions in it; 0 is allowed and ends nothing"/>
-        <field name="crc" id="8" type="uint32" description="CRC32C of the rows' bytes"/>
-        <field name="isEnd" id="9" type="BooleanType" description="The explicit end mark of the round"/>
-        <data name="rowBytes" id="10" type="varDataEncoding" description="Rows, deletions and clients' windows, see docs/shards.md"/>
+    <sbe:message name="ImportChunk" id="92" sinceVersion="3" description="Data log command: imports rows of a migrating shard; also sent from the source leader to the destination leader">
+        <field name="shard" id="1" type="int32" description="Shard to migrate"/>
+        <field name="migrationId" id="2" type="int64" description="Migration number assigned by the metadata group"/>
+        <field name="from" id="3" type="int64" description="Source log index up to which the destination must already be complete"/>
+        <field name="to" id="4" type="int64" description="Source log index up to which the destination is complete after this round"/>
+        <field name="attempt" id="5" type="int64" description="Increases with each attempt at a round"/>
+        <field name="number" id="6" type="int32" description="Chunk number within the attempt, starting at 0"/>
+        <field name="rowCount" id="7" type="int32" description="Number of rows and deletions; 0 is valid and does not end the round"/>
+        <field name="crc" id="8" type="uint32" description="CRC32C of rowBytes"/>
+        <field name="isEnd" id="9" type="BooleanType" description="Whether this chunk ends the round"/>
+        <data name="rowBytes" id="10" type="varDataEncoding" description="Rows, deletions and deduplication windows; see docs/design/sharding.md"/>
     </sbe:message>
-    <sbe:message name="HandoffView" id="200" sinceVersion="3" description="Node to node: the leader of a group tells a node without a replica of it how far a shard's hand-off is there">
-        <field name="sourceNodeId" id="1" type="int32" description="Sender, which leads the group"/>
-        <field name="groupId" id="2" type="int32" description="Source or destination of the hand-off"/>
-        <field name="shard" id="3" type="int32" description="That moves"/>
-        <field name="migrationId" id="4" type="int64" description="Of group 0"/>
-        <field name="term" id="5" type="int64" description="Of the group: of two leaders the one with the higher term is one still"/>
-        <field name="appliedIndex" id="6" type="int64" description="Of the group at the sender; an older view than the one that is known is dropped"/>
-        <field name="catalogRevision" id="7" type="int64" description="Of the collections that the group knows"/>
-        <data name="view" id="8" type="varDataEncoding" description="Holding, digest, rounds and cursor of the shard, as ShardViews draws them"/>
+    <sbe:message name="HandoffView" id="200" sinceVersion="3" description="Peer message: reports a group's migration state to a node that does not host the group">
+        <field name="sourceNodeId" id="1" type="int32" description="Group's leader"/>
+        <field name="groupId" id="2" type="int32" description="Source or destination group"/>
+        <field name="shard" id="3" type="int32" description="Shard to migrate"/>
+        <field name="migrationId" id="4" type="int64" description="Migration number assigned by the metadata group"/>
+        <field name="term" id="5" type="int64" description="Sender's term, used to detect a deposed leader"/>
+        <field name="appliedIndex" id="6" type="int64" description="Sender's applied index, used to discard stale reports"/>
+        <field name="catalogRevision" id="7" type="int64" description="Group's catalog revision"/>
+        <data name="view" id="8" type="varDataEncoding" description="Encoded ownership state, digest, copy rounds and cursor of the shard"/>
     </sbe:message>
-    <sbe:message name="ShardLoads" id="201" sinceVersion="3" description="Node to node: what shards work on the sender, told to the leader of group 0 as far as it changed; what is lost is told again within half a minute">
+    <sbe:message name="ShardLoads" id="201" sinceVersion="3" description="Peer message: reports changed shard loads to the metadata leader; repeated within 30 seconds">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
-        <group name="shards" id="2" dimensionType="groupSizeEncoding" description="At most 64">
-            <field name="shard" id="3" type="int32" description="Shard"/>
-            <field name="groupId" id="4" type="int32" description="Group that it was counted in"/>
-            <field name="reads" id="5" type="float" description="Reads a second over ten seconds"/>
-            <field name="writes" id="6" type="float" description="Writes a second over ten seconds"/>
-            <field name="bytes" id="7" type="float" description="Bytes written a second over ten seconds"/>
-            <field name="cpuNs" id="8" type="float" description="Nanoseconds of CPU time a second over ten seconds"/>
-            <field name="longReads" id="9" type="float" description="Reads a second over five minutes"/>
-            <field name="longWrites" id="10" type="float" description="Writes a second over five minutes"/>
-            <field name="longBytes" id="11" type="float" description="Bytes written a second over five minutes"/>
-            <field name="longCpuNs" id="12" type="float" description="Nanoseconds of CPU time a second over five minutes"/>
-            <field name="rows" id="13" type="int64" description="Live points when the sender last counted them"/>
-            <field name="deletedRows" id="14" type="int64" description="Rows of deleted or replaced points that still take room, counted with them"/>
-            <field name="heldBytes" id="15" type="int64" description="Bytes of vectors and payloads when replicas were last compared"/>
+        <group name="shards" id="2" dimensionType="groupSizeEncoding" description="Up to 64 shards">
+            <field name="shard" id="3" type="int32" description="Shard number"/>
+            <field name="groupId" id="4" type="int32" description="Group in which the load was measured"/>
+            <field name="reads" id="5" type="float" description="Reads per second, 10-second average"/>
+            <field name="writes" id="6" type="float" description="Writes per second, 10-second average"/>
+            <field name="bytes" id="7" type="float" description="Bytes written per second, 10-second average"/>
+            <field name="cpuNs" id="8" type="float" description="CPU nanoseconds per second, 10-second average"/>
+            <field name="longReads" id="9" type="float" description="Reads per second, 5-minute average"/>
+            <field name="longWrites" id="10" type="float" description="Writes per second, 5-minute average"/>
+            <field name="longBytes" id="11" type="float" description="Bytes written per second, 5-minute average"/>
+            <field name="longCpuNs" id="12" type="float" description="CPU nanoseconds per second, 5-minute average"/>
+            <field name="rows" id="13" type="int64" description="Live points at the last count"/>
+            <field name="deletedRows" id="14" type="int64" description="Deleted or overwritten rows awaiting compaction at the last count"/>
+            <field name="heldBytes" id="15" type="int64" description="Size of vectors and payloads at the last consistency check"/>
         </group>
     </sbe:message>
-    <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Node to node, on the bulk stream: where nodes are; without any it is the question of one that cannot answer whoever leads group 0">
+    <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
-        <group name="nodes" id="2" dimensionType="groupSizeEncoding" description="All that the sender knows; none in a question">
-            <field name="nodeId" id="3" type="int32" description="Node"/>
-            <data name="endpoint" id="4" type="varStringEncoding" description="host:port where it listens"/>
+        <group name="nodes" id="2" dimensionType="groupSizeEncoding" description="All nodes known to the sender; empty if it needs the metadata leader's address">
+            <field name="nodeId" id="3" type="int32" description="Node id"/>
+            <data name="endpoint" id="4" type="varStringEncoding" description="Listen address, as host:port"/>
         </group>
     </sbe:message>
-    <sbe:message name="MoveShard" id="93" sinceVersion="3" description="Admin: the leader of group 0 begins to hand a shard over, or gives a migration up">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="MoveShard" id="93" sinceVersion="3" description="Admin request: starts or aborts a shard migration">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="shard" id="3" type="int32" description="That is to move"/>
-        <field name="destination" id="4" type="int32" description="Group that takes it; -1 gives the shard's migration up"/>
+        <field name="shard" id="3" type="int32" description="Shard to migrate"/>
+        <field name="destination" id="4" type="int32" description="Destination group; -1 aborts the shard's migration"/>
     </sbe:message>
-    <sbe:message name="RebalanceCommand" id="165" sinceVersion="3" description="A command that only the leader of group 0 proposes: a plan is carried out, paused or ended; changes nothing where it does not apply any more">
-        <field name="action" id="1" type="RebalanceAction" description="What"/>
-        <field name="runId" id="2" type="int64" description="RUN: one more than the last; END: the one that runs"/>
-        <group name="moves" id="3" dimensionType="groupSizeEncoding" description="RUN: the plan, in the order in which shards move">
-            <field name="shard" id="4" type="int32" description="That moves"/>
-            <field name="source" id="5" type="int32" description="Group that owns it"/>
-            <field name="destination" id="6" type="int32" description="Group that is to own it"/>
-            <field name="reason" id="7" type="int32" description="1 zone, 2 count, 3 load"/>
-            <field name="bytes" id="8" type="int64" description="Of the shard; 0 if nobody has counted yet"/>
-            <field name="migrationId" id="9" type="int64" description="That the move will have in group 0"/>
+    <sbe:message name="RebalanceCommand" id="165" sinceVersion="3" description="Metadata log command: starts, pauses, resumes or ends a rebalancing plan; ignored if stale">
+        <field name="action" id="1" type="RebalanceAction" description="Rebalancing step"/>
+        <field name="runId" id="2" type="int64" description="RUN: previous run id plus 1. END: current run id"/>
+        <group name="moves" id="3" dimensionType="groupSizeEncoding" description="RUN: planned moves, in execution order">
+            <field name="shard" id="4" type="int32" description="Shard to migrate"/>
+            <field name="source" id="5" type="int32" description="Source group"/>
+            <field name="destination" id="6" type="int32" description="Destination group"/>
+            <field name="reason" id="7" type="int32" description="1 = zone, 2 = shard count, 3 = load"/>
+            <field name="bytes" id="8" type="int64" description="Shard size; 0 if not yet measured"/>
+            <field name="migrationId" id="9" type="int64" description="Migration number that the move will be assigned"/>
         </group>
     </sbe:message>
-    <sbe:message name="RebalanceRequest" id="166" sinceVersion="3" description="Admin: asks the leader of group 0 about rebalancing, or for it">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="RebalanceRequest" id="166" sinceVersion="3" description="Admin request: queries or controls rebalancing">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="wish" id="3" type="RebalanceWish" description="What is wanted"/>
+        <field name="wish" id="3" type="RebalanceWish" description="Requested operation"/>
     </sbe:message>
-    <sbe:message name="RebalanceReply" id="167" sinceVersion="3" description="A plan, or how it is doing, as the leader of group 0 sees it">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="runId" id="3" type="int64" description="Of the plan that runs or ran last; 0 before the first"/>
-        <field name="running" id="4" type="int32" description="1 if a plan runs, else 0"/>
-        <field name="paused" id="5" type="int32" description="1 if it is paused, else 0"/>
-        <field name="automatic" id="6" type="int32" description="1 if the leader begins plans by itself, else 0"/>
-        <field name="underReplicated" id="7" type="int32" description="Groups that lack a replica now: no shard begins to move while there is one"/>
-        <field name="atATime" id="8" type="int32" description="Shards that may be moving at a time"/>
-        <field name="etaMs" id="9" type="int64" description="Milliseconds until the plan is done, at the pace so far; -1 if nobody can say"/>
-        <group name="moves" id="10" dimensionType="groupSizeEncoding" description="The plan, in the order in which shards move">
-            <field name="shard" id="11" type="int32" description="That moves"/>
-            <field name="source" id="12" type="int32" description="Group that owned it when the plan was made"/>
-            <field name="destination" id="13" type="int32" description="Group that is to own it"/>
-            <field name="reason" id="14" type="int32" description="1 zone, 2 count, 3 load"/>
-            <field name="state" id="15" type="int32" description="0 waits, 1 moves, 2 done, 3 given up"/>
-            <field name="bytes" id="16" type="int64" description="Of the shard; 0 if nobody has counted yet"/>
-            <field name="bytesDone" id="17" type="int64" description="Of those that the destination holds"/>
+    <sbe:message name="RebalanceReply" id="167" sinceVersion="3" description="Admin reply: a rebalancing plan and its progress">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="runId" id="3" type="int64" description="Id of the current or last run; 0 if there has been none"/>
+        <field name="running" id="4" type="int32" description="1 if a plan is running, otherwise 0"/>
+        <field name="paused" id="5" type="int32" description="1 if rebalancing is paused, otherwise 0"/>
+        <field name="automatic" id="6" type="int32" description="1 if automatic rebalancing is enabled, otherwise 0"/>
+        <field name="underReplicated" id="7" type="int32" description="Number of under-replicated groups; migrations start only when it is 0"/>
+        <field name="atATime" id="8" type="int32" description="Maximum concurrent migrations"/>
+        <field name="etaMs" id="9" type="int64" description="Estimated time remaining; -1 if unknown"/>
+        <group name="moves" id="10" dimensionType="groupSizeEncoding" description="Planned moves, in execution order">
+            <field name="shard" id="11" type="int32" description="Shard to migrate"/>
+            <field name="source" id="12" type="int32" description="Owner when the plan was computed"/>
+            <field name="destination" id="13" type="int32" description="Destination group"/>
+            <field name="reason" id="14" type="int32" description="1 = zone, 2 = shard count, 3 = load"/>
+            <field name="state" id="15" type="int32" description="0 = pending, 1 = running, 2 = done, 3 = aborted"/>
+            <field name="bytes" id="16" type="int64" description="Shard size; 0 if not yet measured"/>
+            <field name="bytesDone" id="17" type="int64" description="Bytes copied to the destination"/>
         </group>
-        <data name="text" id="18" type="varStringEncoding" description="PLAN and RUN: the plan for people, with deviations before and after and the bound"/>
+        <data name="text" id="18" type="varStringEncoding" description="PLAN and RUN: human-readable plan, with the imbalance before and after and its limit"/>
     </sbe:message>
-    <sbe:message name="DigestMark" id="168" sinceVersion="3" description="A command that only the leader of a data group proposes: every replica digests its shards as they are at this entry">
-        <field name="checkId" id="1" type="int64" description="For people; nothing depends on it"/>
+    <sbe:message name="DigestMark" id="168" sinceVersion="3" description="Data log command: makes every replica compute shard digests at this index">
+        <field name="checkId" id="1" type="int64" description="Id for diagnostics only"/>
     </sbe:message>
-    <sbe:message name="DigestResult" id="169" sinceVersion="3" description="A command that only the leader of a data group proposes: its own digests at a DigestMark, which every replica compares with its own">
-        <field name="markIndex" id="1" type="int64" description="Index of that entry"/>
-        <group name="shards" id="2" dimensionType="groupSizeEncoding" description="Shards that the group owned there, some of them in each entry">
-            <field name="shard" id="3" type="int32" description="Shard"/>
-            <field name="rows" id="4" type="int64" description="Its points"/>
-            <field name="digestHigh" id="5" type="int64" description="Upper half of their order-free digest"/>
-            <field name="digestLow" id="6" type="int64" description="Lower half"/>
+    <sbe:message name="DigestResult" id="169" sinceVersion="3" description="Data log command: publishes the leader's digests for replicas to compare">
+        <field name="markIndex" id="1" type="int64" description="Log index of the DigestMark"/>
+        <group name="shards" id="2" dimensionType="groupSizeEncoding" description="Shards owned at markIndex; the list may span several entries">
+            <field name="shard" id="3" type="int32" description="Shard number"/>
+            <field name="rows" id="4" type="int64" description="Number of points"/>
+            <field name="digestHigh" id="5" type="int64" description="Upper 64 bits of the order-independent row digest"/>
+            <field name="digestLow" id="6" type="int64" description="Lower 64 bits of the digest"/>
         </group>
     </sbe:message>
 
-    <!-- more requests and their replies ........................................................................... -->
-    <sbe:message name="Count" id="130" sinceVersion="3" description="Read: how many live points a collection has">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <!-- Additional requests and replies -->
+    <sbe:message name="Count" id="130" sinceVersion="3" description="Counts the live points in a collection">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="For AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection"/>
-        <field name="groupId" id="5" type="int32" description="Group that is asked; the null value = the only one that holds points"/>
-        <field name="consistency" id="6" type="Consistency" description="How new the answer must be"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="groupId" id="5" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
     </sbe:message>
-    <sbe:message name="CountReply" id="131" sinceVersion="3" description="How many live points a collection has">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group that answered"/>
-        <field name="index" id="4" type="int64" description="Position that the answer saw"/>
-        <field name="points" id="5" type="int64" description="Live points in this group"/>
-        <field name="shardCount" id="6" type="int32" description="Number of shards that the answer covers"/>
-        <field name="shardsHash" id="7" type="int64" description="Order-free hash of them: with shardCount it shows that groups answered for all shards, and each for once"/>
+    <sbe:message name="CountReply" id="131" sinceVersion="3" description="Returns the result of Count">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Responding group"/>
+        <field name="index" id="4" type="int64" description="Log index that the read observed"/>
+        <field name="points" id="5" type="int64" description="Number of live points in this group"/>
+        <field name="shardCount" id="6" type="int32" description="Number of shards covered"/>
+        <field name="shardsHash" id="7" type="int64" description="Order-independent hash of the shards covered"/>
     </sbe:message>
-    <sbe:message name="Scroll" id="132" sinceVersion="3" description="Read: a page of points by ascending unsigned id, all pages of one moment; answered by GetReply">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="Scroll" id="132" sinceVersion="3" description="Reads a page of points from a read snapshot, by ascending unsigned id; the reply is GetReply">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="For AT_LEAST_POSITION: of every page but the first, the index of the first page's answer"/>
-        <field name="moment" id="4" type="int64" description="-1 for the first page; then what the page before said"/>
-        <field name="collectionId" id="5" type="int32" description="Collection"/>
-        <field name="groupId" id="6" type="int32" description="Group that is asked; the null value = the only one that holds points"/>
-        <field name="pageSize" id="7" type="int32" description="Most points of the page; the node may give fewer"/>
-        <field name="after" id="8" type="pointId" description="The page begins with the first id above this one; meaningless when fromStart"/>
-        <field name="fromStart" id="9" type="BooleanType" description="The page begins with the lowest id"/>
-        <field name="consistency" id="10" type="Consistency" description="How new the answer must be"/>
-        <field name="withVectors" id="11" type="BooleanType" description="Return vectors and payloads too"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION; on later pages, the first reply's index"/>
+        <field name="moment" id="4" type="int64" description="-1 for the first page, then the value from the previous reply"/>
+        <field name="collectionId" id="5" type="int32" description="Collection id"/>
+        <field name="groupId" id="6" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="pageSize" id="7" type="int32" description="Maximum points per page; the node may return fewer"/>
+        <field name="after" id="8" type="pointId" description="Exclusive start id; ignored if fromStart is set"/>
+        <field name="fromStart" id="9" type="BooleanType" description="Whether to start at the lowest id"/>
+        <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
+        <field name="withVectors" id="11" type="BooleanType" description="Whether to return vectors and payloads"/>
     </sbe:message>
-    <sbe:message name="SearchBatch" id="134" sinceVersion="3" description="Read: the k nearest points to each of several queries, all of one position">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="SearchBatch" id="134" sinceVersion="3" description="Runs several searches at the same log position">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="For AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection"/>
-        <field name="groupId" id="5" type="int32" description="Group that is asked; the null value = the only one that holds points"/>
-        <field name="k" id="6" type="int32" description="1 to the node's limit"/>
-        <field name="dimension" id="7" type="int32" description="Components of each query"/>
-        <field name="consistency" id="8" type="Consistency" description="How new the answer must be"/>
-        <field name="exact" id="10" type="BooleanType" description="Compare every point instead of asking the graph"/>
-        <field name="ef" id="11" type="int32" description="Candidates that each search keeps in the graph; 0 = the node's choice"/>
-        <field name="filter" id="12" type="IdFilter" description="What filterIds mean, for every query"/>
-        <field name="scoreLimit" id="13" type="float" description="Worst score to return: least inner product or cosine, largest distance; NaN for none"/>
-        <data name="vectors" id="9" type="varDataEncoding" description="queries x dimension float32, one after the other"/>
-        <data name="filterIds" id="14" type="varDataEncoding" description="16 bytes an id: upper 64 bits, then lower"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="groupId" id="5" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="k" id="6" type="int32" description="Maximum number of results, at least 1"/>
+        <field name="dimension" id="7" type="int32" description="Vector dimension"/>
+        <field name="consistency" id="8" type="Consistency" description="Consistency level"/>
+        <field name="exact" id="10" type="BooleanType" description="Whether to scan all points instead of using the graph"/>
+        <field name="ef" id="11" type="int32" description="Candidate list size; 0 = default"/>
+        <field name="filter" id="12" type="IdFilter" description="How to apply filterIds to every query"/>
+        <field name="scoreLimit" id="13" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
+        <data name="vectors" id="9" type="varDataEncoding" description="dimension float32 values per query"/>
+        <data name="filterIds" id="14" type="varDataEncoding" description="16 bytes per id: upper 64 bits, then lower"/>
     </sbe:message>
-    <sbe:message name="SearchBatchReply" id="135" sinceVersion="3" description="The nearest points to each query">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group that answered"/>
-        <field name="index" id="4" type="int64" description="Position that the answer saw"/>
-        <field name="shardCount" id="14" type="int32" description="Number of shards that the answer covers"/>
-        <field name="shardsHash" id="15" type="int64" description="Order-free hash of them: with shardCount it shows that groups answered for all shards, and each for once"/>
-        <group name="queries" id="5" dimensionType="groupSizeEncoding" description="One for each query, in order">
-            <field name="hitCount" id="6" type="int32" description="How many of the hits are this query's"/>
-            <field name="scanned" id="7" type="int64" description="Points compared"/>
-            <field name="exact" id="12" type="int32" description="1 if these are certain to be the nearest, else 0"/>
-            <field name="ef" id="13" type="int32" description="Candidates that the search kept in the graph, 0 if it did not use one"/>
+    <sbe:message name="SearchBatchReply" id="135" sinceVersion="3" description="Returns the results of SearchBatch">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Responding group"/>
+        <field name="index" id="4" type="int64" description="Log index that the read observed"/>
+        <field name="shardCount" id="14" type="int32" description="Number of shards covered"/>
+        <field name="shardsHash" id="15" type="int64" description="Order-independent hash of the shards covered"/>
+        <group name="queries" id="5" dimensionType="groupSizeEncoding" description="One element per query, in request order">
+            <field name="hitCount" id="6" type="int32" description="Number of hits for this query"/>
+            <field name="scanned" id="7" type="int64" description="Number of points compared"/>
+            <field name="exact" id="12" type="int32" description="1 if the results are exact, otherwise 0"/>
+            <field name="ef" id="13" type="int32" description="Candidate list size; 0 if the graph was not used"/>
         </group>
-        <group name="hits" id="8" dimensionType="groupSizeEncoding" description="Those of the first query, nearest first, then those of the second ...">
-            <field name="id" id="9" type="pointId" description="Point"/>
-            <field name="score" id="10" type="float" description="Inner product, cosine or distance, by the metric"/>
-            <field name="version" id="11" type="int64" description="Log index of the write that stored it"/>
+        <group name="hits" id="8" dimensionType="groupSizeEncoding" description="Results in query order, nearest first within each query">
+            <field name="id" id="9" type="pointId" description="Point id"/>
+            <field name="score" id="10" type="float" description="Similarity or distance, depending on the metric"/>
+            <field name="version" id="11" type="int64" description="Log index of the point's last write"/>
         </group>
     </sbe:message>
-    <sbe:message name="RenameCollection" id="136" sinceVersion="3" description="Write: gives a collection another name; its id and points stay">
-        <field name="sessionId" id="1" type="int64" description="Session at the node that proposed it"/>
+    <sbe:message name="RenameCollection" id="136" sinceVersion="3" description="Renames a collection, keeping its id and points">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="With sequence: exactly-once identity"/>
-        <field name="sequence" id="4" type="int64" description="1, 2, 3 ... for each client"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="Every sequence up to this one was answered to the client"/>
-        <field name="collectionId" id="6" type="int32" description="Collection"/>
-        <field name="knownIndex" id="7" type="int64" description="Highest log index that the client had heard of when it sent this write for the first time; kept when it is sent again"/>
-        <data name="name" id="8" type="varStringEncoding" description="1 to 128 characters of a-z, 0-9, _ and -"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <data name="name" id="8" type="varStringEncoding" description="1 to 128 characters from a-z, 0-9, _ and -"/>
     </sbe:message>
-    <sbe:message name="ReadChanges" id="137" sinceVersion="3" description="Read: what was written from a position of a group on, out of its log">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="ReadChanges" id="137" sinceVersion="3" description="Reads applied writes from a group's log">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="groupId" id="3" type="int32" description="Group whose log is read; the null value = the only one that holds points"/>
-        <field name="fromIndex" id="4" type="int64" description="First index wanted, at least 1"/>
-        <field name="maxBytes" id="5" type="int32" description="Most bytes of changes; the node gives at least one change and at most 64 KiB above it"/>
+        <field name="groupId" id="3" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="fromIndex" id="4" type="int64" description="First log index to read, at least 1"/>
+        <field name="maxBytes" id="5" type="int32" description="Size limit, capped at 64 KiB; the first change is returned even if larger"/>
     </sbe:message>
-    <sbe:message name="ChangesReply" id="138" sinceVersion="3" description="What was written, in the order of the log; entries that changed nothing are left out">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <field name="groupId" id="3" type="int32" description="Group whose log was read"/>
-        <field name="index" id="4" type="int64" description="Last applied entry here"/>
-        <field name="nextIndex" id="5" type="int64" description="What to ask for next; index + 1 when all was read"/>
-        <group name="changes" id="6" dimensionType="groupSizeEncoding" description="One for each entry">
-            <field name="index" id="7" type="int64" description="Of the entry: the version of the points that it stored"/>
-            <field name="length" id="8" type="int32" description="Bytes of its frame"/>
+    <sbe:message name="ChangesReply" id="138" sinceVersion="3" description="Returns writes in log order, omitting entries that changed nothing">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Responding group"/>
+        <field name="index" id="4" type="int64" description="Replica's last applied index"/>
+        <field name="nextIndex" id="5" type="int64" description="Next fromIndex; index + 1 when caught up"/>
+        <group name="changes" id="6" dimensionType="groupSizeEncoding" description="One element per log entry">
+            <field name="index" id="7" type="int64" description="Log index, which is the version of the points written"/>
+            <field name="length" id="8" type="int32" description="Frame length in bytes"/>
         </group>
-        <data name="frames" id="9" type="varDataEncoding" description="The write requests as they were sent, header included, one after the other: Upsert, Delete, CreateCollection, DropCollection, RenameCollection; and the HandoffCommand by which a shard came (OWN) or left (DROP)"/>
+        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert, Delete, CreateCollection, DropCollection, RenameCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
     </sbe:message>
 
-    <!-- replicas of groups ....................................................................................... -->
-    <sbe:message name="PlacementCommand" id="155" sinceVersion="3" description="A command of group 0, proposed by its leader or sent to it by the leader of a data group; it changes nothing where it does not apply any more">
-        <field name="action" id="1" type="PlacementAction" description="What is said"/>
-        <field name="isPinned" id="2" type="BooleanType" description="WANT: whether a person chose the nodes; DRAIN: whether it began because the node was not heard; CANCEL_DRAIN: whether only such a one ends"/>
+    <!-- Replica placement -->
+    <sbe:message name="PlacementCommand" id="155" sinceVersion="3" description="Metadata log command: updates replica placement, ignored if stale; also sent by data group leaders">
+        <field name="action" id="1" type="PlacementAction" description="Placement change"/>
+        <field name="isPinned" id="2" type="BooleanType" description="ASSIGN: an operator chose the nodes. DRAIN: triggered by an unreachable node. CANCEL_DRAIN: cancel only such an automatic drain"/>
         <field name="groupId" id="3" type="int32" description="Data group; 0 for DRAIN and CANCEL_DRAIN"/>
-        <field name="nodeId" id="4" type="int32" description="DRAIN and CANCEL_DRAIN: the node; CREATE_GROUP: the node it is made for; else -1"/>
-        <field name="toNodeId" id="5" type="int32" description="DRAIN: node that takes the replicas, or -1"/>
-        <field name="configurationIndex" id="6" type="int64" description="Version of the group's members. WANT: the one that was looked at; REPORT: the one that is reported"/>
-        <group name="nodes" id="7" dimensionType="groupSizeEncoding" description="WANT and CREATE_GROUP: nodes that should vote; REPORT: members">
-            <field name="nodeId" id="8" type="int32" description="Node"/>
-            <field name="role" id="9" type="ReplicaRole" description="REPORT: VOTER or LEARNER; else WANTED. A WANT that a plan proposes also names as VOTER where the group should stand when the plan was made, and is void if that has changed"/>
+        <field name="nodeId" id="4" type="int32" description="DRAIN and CANCEL_DRAIN: the drained node. CREATE_GROUP: the group's home node. Otherwise -1"/>
+        <field name="toNodeId" id="5" type="int32" description="DRAIN: node that receives the replicas, or -1"/>
+        <field name="configurationIndex" id="6" type="int64" description="Membership version that ASSIGN is based on, or that REPORT describes"/>
+        <group name="nodes" id="7" dimensionType="groupSizeEncoding" description="ASSIGN and CREATE_GROUP: desired voters. REPORT: current members">
+            <field name="nodeId" id="8" type="int32" description="Node id"/>
+            <field name="role" id="9" type="ReplicaRole" description="REPORT: VOTER or LEARNER. Otherwise WANTED. A planned ASSIGN also lists the previous desired nodes as VOTER, and is ignored if they have changed"/>
         </group>
     </sbe:message>
-    <sbe:message name="ChangePlacement" id="156" sinceVersion="3" description="Admin: the leader of group 0 takes up a wish; answered by WriteReply before anything has moved">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="ChangePlacement" id="156" sinceVersion="3" description="Admin request: moves replicas; WriteReply confirms acceptance, not completion">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="wish" id="3" type="PlacementWish" description="What is wanted"/>
-        <field name="groupId" id="4" type="int32" description="MOVE_REPLICA: the group; else 0"/>
-        <field name="fromNodeId" id="5" type="int32" description="Node that is left"/>
-        <field name="toNodeId" id="6" type="int32" description="Node that takes, or -1"/>
+        <field name="wish" id="3" type="PlacementWish" description="Requested operation"/>
+        <field name="groupId" id="4" type="int32" description="MOVE_REPLICA: the group; otherwise 0"/>
+        <field name="fromNodeId" id="5" type="int32" description="Source node"/>
+        <field name="toNodeId" id="6" type="int32" description="Destination node, or -1"/>
     </sbe:message>
-    <sbe:message name="PlacementQuery" id="157" sinceVersion="3" description="Admin: where the replicas stand, and where they should">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
+    <sbe:message name="PlacementQuery" id="157" sinceVersion="3" description="Admin request: reads the current and desired replica placement">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
     </sbe:message>
-    <sbe:message name="PlacementReply" id="158" sinceVersion="3" description="Where the replicas stand, as group 0 is applied on its leader">
-        <field name="sessionId" id="1" type="int64" description="Session"/>
-        <field name="correlationId" id="2" type="int64" description="Of the request"/>
-        <group name="nodes" id="3" dimensionType="groupSizeEncoding" description="The nodes of the cluster, and those that were removed and have yet to leave group 0">
-            <field name="nodeId" id="4" type="int32" description="Node"/>
-            <field name="isDraining" id="5" type="BooleanType" description="Whether its replicas are to go elsewhere, or it leaves"/>
+    <sbe:message name="PlacementReply" id="158" sinceVersion="3" description="Admin reply: replica placement as applied on the metadata leader">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <group name="nodes" id="3" dimensionType="groupSizeEncoding" description="Cluster members, and removed nodes that are still in the metadata group">
+            <field name="nodeId" id="4" type="int32" description="Node id"/>
+            <field name="isDraining" id="5" type="BooleanType" description="Whether the node is being drained or removed"/>
         </group>
-        <group name="groups" id="6" dimensionType="groupSizeEncoding" description="The data groups">
-            <field name="groupId" id="7" type="int32" description="Group"/>
-            <field name="home" id="8" type="int32" description="Node that it was made for"/>
-            <field name="phase" id="9" type="uint8" description="0 forming, 1 serving, 2 retiring, 3 parked, 4 lost"/>
-            <field name="isPinned" id="10" type="BooleanType" description="Whether a person chose its nodes"/>
-            <field name="shards" id="11" type="int32" description="Shards that it owns"/>
-            <field name="configurationIndex" id="12" type="int64" description="Version of its members; -1 if no leader has named them yet"/>
+        <group name="groups" id="6" dimensionType="groupSizeEncoding" description="Data groups">
+            <field name="groupId" id="7" type="int32" description="Raft group id"/>
+            <field name="home" id="8" type="int32" description="Node for which the group was created"/>
+            <field name="phase" id="9" type="uint8" description="0 = forming, 1 = serving, 2 = retiring, 3 = parked, 4 = lost"/>
+            <field name="isPinned" id="10" type="BooleanType" description="Whether an operator chose the group's nodes"/>
+            <field name="shards" id="11" type="int32" description="Number of shards owned"/>
+            <field name="configurationIndex" id="12" type="int64" description="Membership version; -1 until a leader reports it"/>
         </group>
-        <group name="replicas" id="13" dimensionType="groupSizeEncoding" description="Each node of each group, of group 0 too">
-            <field name="groupId" id="14" type="int32" description="Group"/>
-            <field name="nodeId" id="15" type="int32" description="Node"/>
-            <field name="role" id="16" type="ReplicaRole" description="What it is"/>
+        <group name="replicas" id="13" dimensionType="groupSizeEncoding" description="Replicas of all groups, including the metadata group">
+            <field name="groupId" id="14" type="int32" description="Raft group id"/>
+            <field name="nodeId" id="15" type="int32" description="Node id"/>
+            <field name="role" id="16" type="ReplicaRole" description="Node's role in the group"/>
         </group>
     </sbe:message>
 
-    <!-- nodes that show each other that they know the cluster's secret ............................................. -->
-    <sbe:message name="PeerHello" id="175" sinceVersion="3" description="Node to node, on the stream that is to be believed: asks to be challenged; sent again and again">
+    <!-- Peer authentication with the cluster secret -->
+    <sbe:message name="PeerHello" id="175" sinceVersion="3" description="Peer authentication: requests a challenge; sent periodically on the stream to authenticate">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <field name="destinationNodeId" id="2" type="int32" description="Receiver"/>
-        <field name="streamId" id="3" type="int32" description="Stream that this message is on"/>
+        <field name="streamId" id="3" type="int32" description="Stream to authenticate"/>
     </sbe:message>
-    <sbe:message name="PeerChallenge" id="176" sinceVersion="3" description="Node to node, on the Raft stream: answers PeerHello with a number that was never used before">
-        <field name="sourceNodeId" id="1" type="int32" description="Sender, which wants a proof"/>
-        <field name="destinationNodeId" id="2" type="int32" description="Receiver, which is to give it"/>
-        <field name="streamId" id="3" type="int32" description="Stream that the hello was on"/>
-        <field name="aeronSessionId" id="4" type="int32" description="Aeron session that the hello was on"/>
-        <field name="nonceHigh" id="5" type="int64" description="128 random bits: upper half"/>
-        <field name="nonceLow" id="6" type="int64" description="Lower half"/>
+    <sbe:message name="PeerChallenge" id="176" sinceVersion="3" description="Peer authentication: replies to PeerHello with a fresh nonce, on the Raft stream">
+        <field name="sourceNodeId" id="1" type="int32" description="Verifying node"/>
+        <field name="destinationNodeId" id="2" type="int32" description="Node being authenticated"/>
+        <field name="streamId" id="3" type="int32" description="Stream that carried the PeerHello"/>
+        <field name="aeronSessionId" id="4" type="int32" description="Aeron session that carried the PeerHello"/>
+        <field name="nonceHigh" id="5" type="int64" description="Upper 64 bits of the random nonce"/>
+        <field name="nonceLow" id="6" type="int64" description="Lower 64 bits of the nonce"/>
     </sbe:message>
-    <sbe:message name="PeerProof" id="177" sinceVersion="3" description="Node to node, on the stream that is to be believed: answers PeerChallenge">
-        <field name="sourceNodeId" id="1" type="int32" description="Sender, which gives the proof"/>
-        <field name="destinationNodeId" id="2" type="int32" description="Receiver, which wanted it"/>
-        <field name="streamId" id="3" type="int32" description="Of the challenge, and of this message"/>
-        <field name="aeronSessionId" id="4" type="int32" description="Of the challenge, and of this message"/>
-        <field name="nonceHigh" id="5" type="int64" description="Of the challenge"/>
-        <field name="nonceLow" id="6" type="int64" description="Of the challenge"/>
-        <data name="mac" id="7" type="varDataEncoding" description="HMAC-SHA-256 under the cluster's secret, see docs/security.md"/>
+    <sbe:message name="PeerProof" id="177" sinceVersion="3" description="Peer authentication: replies to PeerChallenge, on the stream to authenticate">
+        <field name="sourceNodeId" id="1" type="int32" description="Node being authenticated"/>
+        <field name="destinationNodeId" id="2" type="int32" description="Verifying node"/>
+        <field name="streamId" id="3" type="int32" description="Copied from the challenge; must match the publication that carries this message"/>
+        <field name="aeronSessionId" id="4" type="int32" description="Copied from the challenge; must match the publication that carries this message"/>
+        <field name="nonceHigh" id="5" type="int64" description="Copied from the challenge"/>
+        <field name="nonceLow" id="6" type="int64" description="Copied from the challenge"/>
+        <data name="mac" id="7" type="varDataEncoding" description="HMAC-SHA-256 keyed with the cluster secret"/>
     </sbe:message>
 </sbe:messageSchema>

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** docs/errors.md has a row for every code, in the order of the schema and with its words, and says what to do. */
+/** Checks that docs/reference/errors.md lists every error code with its schema description and advice. */
 class ErrorsPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "errors.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "errors.md");
     private static final int NUMBER = 1;
     private static final int NAME = 2;
     private static final int MEANING = 3;

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The tables of docs/wire-protocol.md are those of the schema; the prose around them is written by hand. */
+/** Checks that the generated tables in docs/reference/wire-protocol.md match the schema. */
 class WireProtocolPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "wire-protocol.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "wire-protocol.md");
     private static final String BEGIN = "<!-- tables from the schema: begin -->\n";
     private static final String END = "<!-- tables from the schema: end -->\n";
     private static final String REGENERATE =
@@ -29,14 +29,27 @@ class WireProtocolPageTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(Files.readString(PAGE))
-                .as("docs/wire-protocol.md does not follow the schema; regenerate it with: %s", REGENERATE)
+                .as("docs/reference/wire-protocol.md is out of date; regenerate it with: %s", REGENERATE)
                 .isEqualTo(expected);
     }
 
     @Test
     void everyValueOfTheSchemaIsDescribed() {
-        assertThat(SchemaPage.of(Schema.load()).lines().filter(line -> line.startsWith("|")))
-                .noneMatch(line -> line.endsWith("|  |"));
+        Schema schema = Schema.load();
+        schema.messages().forEach(WireProtocolPageTest::assertDescribed);
+        for (Schema.Composite type : schema.composites().values()) {
+            assertThat(type.members()).noneMatch(member -> member.description().isBlank());
+        }
+        for (Schema.EnumType type : schema.enums().values()) {
+            assertThat(type.values()).noneMatch(value -> value.description().isBlank());
+        }
+    }
+
+    private static void assertDescribed(Schema.Message block) {
+        assertThat(block.description()).as(block.name()).isNotBlank();
+        assertThat(block.fields()).noneMatch(field -> field.description().isBlank());
+        assertThat(block.data()).noneMatch(field -> field.description().isBlank());
+        block.groups().forEach(WireProtocolPageTest::assertDescribed);
     }
 
     @Test

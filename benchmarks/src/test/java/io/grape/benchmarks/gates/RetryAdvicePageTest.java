@@ -10,14 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** docs/errors.md and the Java client say the same of every code. */
+/** Checks that the retry column of docs/reference/errors.md matches the Java client. */
 class RetryAdvicePageTest {
     private static final int NAME = 2;
     private static final int RETRY = 4;
 
     @Test
     void thePageAdvisesWhatTheClientDoes() throws IOException {
-        Path page = Repository.find().root().resolve("docs").resolve("errors.md");
+        Path page = Repository.find().root().resolve("docs/reference/errors.md");
         List<String[]> rows = Files.readAllLines(page).stream()
                 .filter(line -> line.matches("\\| *\\d+ \\|.*"))
                 .map(line -> line.split(" *\\| *"))

@@ -87,7 +87,7 @@ public final class ConformanceKit {
     }
 
     private void session() {
-        toNode("connect", "Opens a session; the answers are to come to a channel and stream of the client.", buffer -> {
+        toNode("connect", "Opens a session and gives the channel and stream for replies.", buffer -> {
             SessionConnectEncoder connect = new SessionConnectEncoder();
             connect.wrapAndApplyHeader(buffer, 0, header)
                     .correlationId(1)
@@ -98,7 +98,7 @@ public final class ConformanceKit {
             connect.putCredentials(new byte[0], 0, 0);
             return connect.limit();
         });
-        toClient("connected", "The session is open; node 1 of three leads, and what it accepts is said.", buffer -> {
+        toClient("connected", "The session is open. Node 1 of 3 is the leader.", buffer -> {
             SessionEventEncoder event = new SessionEventEncoder();
             event.wrapAndApplyHeader(buffer, 0, header)
                     .correlationId(1)
@@ -119,7 +119,7 @@ public final class ConformanceKit {
             event.text("");
             return event.limit();
         });
-        toNode("keep-alive", "Says that the session is still wanted; it is not answered.", buffer -> {
+        toNode("keep-alive", "Keeps the session open. There is no reply.", buffer -> {
             SessionKeepAliveEncoder keepAlive = new SessionKeepAliveEncoder();
             keepAlive.wrapAndApplyHeader(buffer, 0, header).sessionId(SESSION);
             return keepAlive.limit();
@@ -127,7 +127,7 @@ public final class ConformanceKit {
     }
 
     private void writes() {
-        toNode("create", "Write 1 of the client: makes the collection films, 2 components, cosine.", buffer -> {
+        toNode("create", "Write 1: creates the collection films (2 dimensions, cosine).", buffer -> {
             CreateCollectionEncoder create = new CreateCollectionEncoder();
             create.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -142,7 +142,7 @@ public final class ConformanceKit {
                     .name("films");
             return create.limit();
         });
-        toClient("created", "It is committed at index 18 of group 0; its id is " + COLLECTION + ".", buffer -> {
+        toClient("created", "Committed at index 18 of group 0 with collection id " + COLLECTION + ".", buffer -> {
             WriteReplyEncoder reply = new WriteReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -155,7 +155,7 @@ public final class ConformanceKit {
         });
         toNode(
                 "upsert",
-                "Write 2: point 7 = (0.5, -2) with the payload p, and a new UUID = (0, 1) if there is none.",
+                "Write 2: point 7 = (0.5, -2) with payload p, and a UUID point = (0, 1) that must not exist yet.",
                 buffer -> {
                     UpsertEncoder upsert = new UpsertEncoder();
                     upsert.wrapAndApplyHeader(buffer, 0, header)
@@ -183,7 +183,7 @@ public final class ConformanceKit {
     }
 
     private void repeatsAndRemovals() {
-        toClient("upserted-again", "It was applied before, at index 9 of group 1: the answer of that time.", buffer -> {
+        toClient("upserted-again", "Reply to a retry of write 2, applied at index 9 of group 1.", buffer -> {
             WriteReplyEncoder reply = new WriteReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -194,7 +194,7 @@ public final class ConformanceKit {
                     .duplicate(BooleanType.TRUE);
             return reply.limit();
         });
-        toNode("delete", "Write 3: removes point 7, whatever its version is.", buffer -> {
+        toNode("delete", "Write 3: deletes point 7 unconditionally.", buffer -> {
             DeleteEncoder delete = new DeleteEncoder();
             delete.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -214,7 +214,7 @@ public final class ConformanceKit {
     }
 
     private void reads() {
-        toNode("count", "How many points there are in group 1, at least as new as index 9.", buffer -> {
+        toNode("count", "Counts the points in group 1 at index 9 or later.", buffer -> {
             CountEncoder count = new CountEncoder();
             count.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -225,7 +225,7 @@ public final class ConformanceKit {
                     .consistency(Consistency.AT_LEAST_POSITION);
             return count.limit();
         });
-        toNode("scroll", "The first page of at most 100 points, with vectors.", buffer -> {
+        toNode("scroll", "Requests the first page of up to 100 points, with vectors.", buffer -> {
             ScrollEncoder scroll = new ScrollEncoder();
             scroll.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -245,7 +245,7 @@ public final class ConformanceKit {
         });
         toClient(
                 "scrolled",
-                "One point, of version 9; it is the last one. Get is answered by the same message.",
+                "The last page: one point with version 9. Get uses the same reply message.",
                 buffer -> {
                     GetReplyEncoder reply = new GetReplyEncoder();
                     reply.wrapAndApplyHeader(buffer, 0, header)
@@ -266,7 +266,7 @@ public final class ConformanceKit {
     }
 
     private void refusals() {
-        toClient("refused", "Another node leads: send the same request, with the same sequence, to node 2.", buffer -> {
+        toClient("rejected", "Not the leader: retry on node 2 with the same sequence.", buffer -> {
             ErrorReplyEncoder reply = new ErrorReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
@@ -277,10 +277,10 @@ public final class ConformanceKit {
                     .tableEpoch(0)
                     .point(-1)
                     .currentVersion(ErrorReplyEncoder.currentVersionNullValue())
-                    .text("this node does not lead");
+                    .text("not the leader");
             return reply.limit();
         });
-        toNode("close", "The session is over; it is not answered.", buffer -> {
+        toNode("close", "Closes the session. There is no reply.", buffer -> {
             SessionCloseEncoder close = new SessionCloseEncoder();
             close.wrapAndApplyHeader(buffer, 0, header).sessionId(SESSION);
             return close.limit();
@@ -290,9 +290,9 @@ public final class ConformanceKit {
     /** Returns the kit as text, as it lies in the jar. */
     public static String text(Schema schema) {
         StringBuilder text = new StringBuilder("""
-                # Frames of one session, for authors of clients. Written by a test from the schema; see docs/wire-protocol.md.
-                # A frame is four lines and its fields: name, who sends it to whom, meaning, bytes in hexadecimal; then every
-                # field in the order of the wire. NNN x n begins a repeating group. Integers are little-endian in the bytes.
+                # Sample session for client authors, generated by ConformanceKitTest. See docs/reference/wire-protocol.md.
+                # Each frame lists its name, direction, meaning and hexadecimal bytes, then its fields in wire order.
+                # "NAME x n" starts a repeating group of n elements. Integers are encoded little-endian.
                 """);
         Frames frames = new Frames(schema);
         for (Sample sample : samples()) {

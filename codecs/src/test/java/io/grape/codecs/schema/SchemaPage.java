@@ -5,94 +5,87 @@ import io.grape.codecs.schema.Schema.EnumType;
 import io.grape.codecs.schema.Schema.EnumValue;
 import io.grape.codecs.schema.Schema.Field;
 import io.grape.codecs.schema.Schema.Message;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Set;
 
-/** Writes the schema as Markdown tables: the generated part of {@code docs/wire-protocol.md}. */
+/** Generates the Markdown tables of {@code docs/reference/wire-protocol.md} from the schema. */
 public final class SchemaPage {
-    private static final List<String> IN_FILES = List.of("journalSegmentHeader", "journalRecordHeader");
-
     private final Schema schema;
+    private final Set<String> usedTypes = new HashSet<>(List.of("messageHeader", "groupSizeEncoding"));
     private final StringBuilder page = new StringBuilder();
 
     private SchemaPage(Schema schema) {
         this.schema = schema;
     }
 
-    /** Returns the tables of every message, type and enum. */
+    /** Returns field tables for client messages and their types, and a one-line summary of every other message. */
     public static String of(Schema schema) {
         SchemaPage writer = new SchemaPage(schema);
-        writer.overview();
         writer.messages();
         writer.types();
         writer.enums();
+        writer.otherMessages();
         return writer.page.toString();
     }
 
-    private void overview() {
-        line("Schema id %d, version %d.", schema.id(), schema.version());
+    /** Client messages carry a session or correlation id. Admin messages do too, but are only summarised. */
+    private static boolean isClientMessage(Message message) {
+        return !message.description().startsWith("Admin ")
+                && message.fields().stream().map(Field::name).anyMatch(Set.of("sessionId", "correlationId")::contains);
+    }
+
+    private void otherMessages() {
+        line("## Admin and internal messages");
         line("");
-        line("## All messages");
+        line("The [schema](../../codecs/src/main/sbe/grape-codecs.xml) documents the fields of these messages.");
+        line("Admin requests go to the metadata group's leader. Only leaders propose log commands.");
         line("");
-        line("| id | message | block, bytes | meaning |");
-        line("|---:|---|---:|---|");
+        line("| Template | Message | Description |");
+        line("|---:|---|---|");
         for (Message message : schema.messages()) {
-            String anchor = "[" + message.name() + "](#" + message.name().toLowerCase(Locale.ROOT) + ")";
-            line("| %d | %s | %d | %s |", message.id(), anchor, schema.blockLength(message), message.description());
+            if (!isClientMessage(message)) {
+                line("| %d | %s | %s |", message.id(), message.name(), message.description());
+            }
         }
         line("");
     }
 
     private void messages() {
-        line("## The messages");
+        line("## Client messages");
         line("");
-        line(
-                "Offsets count from the end of the message header for fields of a message, and from the beginning of the element");
-        line("for fields of a group. Groups and data follow the block in the order given.");
+        line("Generated from schema %d, version %d. Fields are listed in wire order.", schema.id(), schema.version());
+        line("A suffix such as (v3) gives the version that added the field.");
         line("");
-        for (Message message : schema.messages()) {
-            line("### %s", message.name());
-            line("");
-            line("Template %d. %s.", message.id(), message.description());
-            line("");
-            line("| field | id | offset | type | meaning |");
-            line("|---|---:|---:|---|---|");
-            block(message, "");
-            line("");
-        }
+        schema.messages().stream().filter(SchemaPage::isClientMessage).forEach(this::message);
+    }
+
+    private void message(Message message) {
+        line("### %s", message.name());
+        line("");
+        line("%s. Template %d, %d-byte block.", message.description(), message.id(), schema.blockLength(message));
+        line("");
+        fieldTableHeader();
+        block(message, "");
+        line("");
     }
 
     private void block(Message block, String prefix) {
-        int offset = 0;
-        for (Field field : block.fields()) {
-            String since = field.sinceVersion() > 1 ? " (since version " + field.sinceVersion() + ")" : "";
-            row(prefix + field.name(), field.id(), Integer.toString(offset), field.type(), field.description() + since);
-            offset += schema.lengthOf(field.type());
-        }
+        block.fields().forEach(field -> row(prefix, field));
         for (Message group : block.groups()) {
-            String type = "group of " + schema.blockLength(group) + " bytes";
-            row(prefix + group.name(), group.id(), "", type, group.description());
+            line("| %s%s | group | %s |", prefix, group.name(), group.description());
             block(group, prefix + group.name() + ".");
         }
-        for (Field data : block.data()) {
-            row(prefix + data.name(), data.id(), "", data.type(), data.description());
-        }
+        block.data().forEach(data -> row(prefix, data));
     }
 
     private void types() {
         line("## Types");
         line("");
         for (Composite composite : schema.composites().values()) {
-            if (!IN_FILES.contains(composite.name())) {
+            if (usedTypes.contains(composite.name())) {
                 composite(composite);
             }
-        }
-        line("## Layouts in files");
-        line("");
-        line("These travel in no message; `docs/spec/` explains the files that hold them.");
-        line("");
-        for (String name : IN_FILES) {
-            composite(schema.composites().get(name));
         }
     }
 
@@ -101,26 +94,25 @@ public final class SchemaPage {
         line("");
         line("%s.", composite.description());
         line("");
-        line("| offset | field | type | meaning |");
-        line("|---:|---|---|---|");
-        int offset = 0;
-        for (Field member : composite.members()) {
-            String type = member.name().equals("varData") ? "bytes" : member.type();
-            line("| %d | %s | %s | %s |", offset, member.name(), type, member.description());
-            offset += schema.lengthOf(member.type());
-        }
+        fieldTableHeader();
+        composite.members().forEach(member -> row("", member));
         line("");
     }
 
     private void enums() {
         line("## Enums");
         line("");
+        line("`ErrorCode` is a uint16; see [errors](errors.md) for its values.");
+        line("");
         for (EnumType type : schema.enums().values()) {
+            if (!usedTypes.contains(type.name()) || type.name().equals("ErrorCode")) {
+                continue;
+            }
             line("### %s", type.name());
             line("");
             line("%s. Encoded as %s.", type.description(), type.encodingType());
             line("");
-            line("| value | name | meaning |");
+            line("| Value | Name | Description |");
             line("|---:|---|---|");
             for (EnumValue value : type.values()) {
                 line("| %d | %s | %s |", value.value(), value.name(), value.description());
@@ -129,8 +121,16 @@ public final class SchemaPage {
         }
     }
 
-    private void row(String name, int id, String offset, String type, String description) {
-        line("| %s | %d | %s | %s | %s |", name, id, offset, type, description);
+    private void fieldTableHeader() {
+        line("| Field | Type | Description |");
+        line("|---|---|---|");
+    }
+
+    private void row(String prefix, Field field) {
+        usedTypes.add(field.type());
+        String type = field.name().equals("varData") ? "bytes" : field.type();
+        String since = field.sinceVersion() > 1 ? " (v" + field.sinceVersion() + ")" : "";
+        line("| %s%s | %s | %s%s |", prefix, field.name(), type, field.description(), since);
     }
 
     private void line(String format, Object... arguments) {
