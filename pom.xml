@@ -18,6 +18,7 @@
     </licenses>
 
     <modules>
+        <module>platform</module>
         <module>codecs</module>
         <module>transport</module>
         <module>raft</module>
@@ -83,13 +84,18 @@
 
     <dependencyManagement>
         <dependencies>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId><version>${project.version}</version></dependency>
-            <dependency><groupId>io.grape</groupId><artifactId>grape-node</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-simulation</artifactId><version>${project.version}</version></dependency>
 
             <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>

@@ -14,7 +14,7 @@
         <excludedGroups>slow</excludedGroups>
     </properties>
     <dependencies>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-node</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-simulation</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>

@@ -11,6 +11,8 @@
     <artifactId>grape-client</artifactId>
     <name>Grape client</name>
     <dependencies>
+        <!-- Needed only at compile time, for @HotPath. -->
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>

@@ -11,6 +11,8 @@
     <artifactId>grape-codecs</artifactId>
     <name>Grape codecs</name>
     <dependencies>
+        <!-- Needed only at compile time, for @HotPath. -->
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
     </dependencies>
     <build>

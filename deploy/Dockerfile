@@ -17,5 +17,5 @@ VOLUME /var/lib/grape
 EXPOSE 9410/udp 9410/tcp
 ENV GRAPE_DATA_DIRECTORY=/var/lib/grape/data GRAPE_HTTP_HOST=0.0.0.0
 # bin/jvm-flags is the launcher's list of what a JVM that runs Grape needs.
-ENTRYPOINT ["/bin/sh", "-c", "exec java $(sed '/^#/d' bin/jvm-flags | tr '\\n' ' ') -Xms192m -Xmn128m -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp 'lib/*' io.grape.node.cli.GrapeCli \"$@\"", "grape"]
+ENTRYPOINT ["/bin/sh", "-c", "exec java $(sed '/^#/d' bin/jvm-flags | tr '\\n' ' ') -Xms192m -Xmn128m -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp 'lib/*' io.grape.cli.GrapeCli \"$@\"", "grape"]
 CMD ["serve"]

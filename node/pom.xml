@@ -9,67 +9,17 @@
         <version>0.1.0-SNAPSHOT</version>
     </parent>
     <artifactId>grape-node</artifactId>
+    <packaging>pom</packaging>
     <name>Grape node</name>
+    <modules>
+        <module>store</module>
+        <module>cluster</module>
+        <module>server</module>
+        <module>runtime</module>
+        <module>cli</module>
+    </modules>
     <properties>
         <!-- No other module can be built meanwhile, and tests of clusters mostly wait. -->
         <forkCount>2</forkCount>
     </properties>
-    <dependencies>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
-        <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
-        <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
-        <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId></dependency>
-        <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
-        <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-        <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-        <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId></dependency>
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exporter-httpserver</artifactId></dependency>
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
-        <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
-        <dependency><groupId>io.jhdf</groupId><artifactId>jhdf</artifactId></dependency>
-        <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
-        <!-- What most writers of Parquet compress with; Hardwood finds it on the class path. -->
-        <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
-        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-        <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    </dependencies>
-    <build>
-        <resources>
-            <resource>
-                <directory>src/main/resources</directory>
-                <filtering>true</filtering>
-                <includes><include>**/version.properties</include></includes>
-            </resource>
-            <resource>
-                <directory>src/main/resources</directory>
-                <excludes><exclude>**/version.properties</exclude></excludes>
-            </resource>
-        </resources>
-        <plugins>
-            <plugin>
-                <!-- ./grape runs target/grape-node.jar with target/lib beside it. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>launcher-libraries</id>
-                        <phase>package</phase>
-                        <goals><goal>copy-dependencies</goal></goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                            <overWriteSnapshots>true</overWriteSnapshots>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
 </project>

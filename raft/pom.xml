@@ -11,6 +11,7 @@
     <artifactId>grape-raft</artifactId>
     <name>Grape raft</name>
     <dependencies>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>

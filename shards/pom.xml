@@ -11,6 +11,8 @@
     <artifactId>grape-shards</artifactId>
     <name>Grape shards</name>
     <dependencies>
+        <!-- Needed only at compile time, for @HotPath. -->
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
     </dependencies>

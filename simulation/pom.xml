@@ -11,7 +11,7 @@
     <artifactId>grape-simulation</artifactId>
     <name>Grape simulation</name>
     <dependencies>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-node</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>

@@ -11,6 +11,7 @@
     <artifactId>grape-vectors</artifactId>
     <name>Grape vectors</name>
     <dependencies>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>net.openhft</groupId><artifactId>chronicle-map</artifactId></dependency>

@@ -53,7 +53,7 @@ spec:
           command: ["/bin/sh", "-c"]
           args:
             - GRAPE_NODE_ID=${HOSTNAME##*-} exec java $(sed '/^#/d' bin/jvm-flags | tr '\n' ' ')
-              -Xms192m -Xmn128m -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp 'lib/*' io.grape.node.cli.GrapeCli serve
+              -Xms192m -Xmn128m -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp 'lib/*' io.grape.cli.GrapeCli serve
           env:
             - name: GRAPE_CLUSTER_MEMBERS
               value: '[{id: 0, endpoint: "grape-0.grape:9410"}, {id: 1, endpoint: "grape-1.grape:9410"}, {id: 2, endpoint: "grape-2.grape:9410"}]'

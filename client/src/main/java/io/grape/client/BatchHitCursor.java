@@ -1,12 +1,12 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder.HitsDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder.QueriesDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.grape.client;
 
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.RequestSlot;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.Objects;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;

@@ -2,13 +2,13 @@ package io.grape.client;
 
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder.ChangesDecoder;
 import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,6 +1,5 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CountEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -8,6 +7,7 @@ import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.ScrollEncoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;

@@ -1,6 +1,6 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.List;
 
 /**

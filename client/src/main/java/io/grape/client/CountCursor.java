@@ -1,8 +1,8 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.CountReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 
 /** How many live points a group holds of a collection. Polling thread, during the callback only. */

@@ -2,8 +2,8 @@ package io.grape.client;
 
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,13 +1,13 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.GetReplyDecoder.PointsDecoder;
 import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

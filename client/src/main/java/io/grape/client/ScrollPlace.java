@@ -1,6 +1,6 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Where a scroll of {@link GroupCallbacks} stands; one for a scroll, used for all of its pages. Changed on the polling thread before

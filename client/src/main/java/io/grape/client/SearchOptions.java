@@ -1,9 +1,9 @@
 package io.grape.client;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.IdFilter;
 import io.grape.codecs.sbe.PointIdEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 

@@ -4,6 +4,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.VarDataEncodingDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 

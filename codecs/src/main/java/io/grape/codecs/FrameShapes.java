@@ -61,6 +61,7 @@ import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

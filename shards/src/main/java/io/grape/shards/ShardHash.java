@@ -1,6 +1,6 @@
 package io.grape.shards;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * The frozen hash from a point to its shard, version {@value #VERSION}.

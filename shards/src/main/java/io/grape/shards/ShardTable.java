@@ -1,8 +1,8 @@
 package io.grape.shards;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

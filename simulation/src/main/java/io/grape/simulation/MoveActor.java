@@ -1,17 +1,17 @@
 package io.grape.simulation;
 
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.sbe.MigrationAction;
-import io.grape.node.groups.ClusterState;
-import io.grape.node.groups.HostedGroups;
 import io.grape.shards.ShardTable;
-import io.grape.shards.handoff.MigrationRecord;
-import io.grape.shards.handoff.MigrationTable;
+import io.grape.shards.migration.MigrationRecord;
+import io.grape.shards.migration.MigrationTable;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.Fault.AtStep;
 import io.grape.simulation.move.MoveCommand;
 import io.grape.simulation.move.MoveEvent;
 import io.grape.simulation.move.MoveLog;
 import io.grape.simulation.node.SimNode;
+import io.grape.store.group.HostedGroups;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

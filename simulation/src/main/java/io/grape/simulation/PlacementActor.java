@@ -1,12 +1,11 @@
 package io.grape.simulation;
 
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.ReplicaView;
+import io.grape.cluster.placement.PlacementCommands;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.node.groups.ClusterState;
-import io.grape.node.groups.HostedGroups;
-import io.grape.node.groups.ReplicaView;
-import io.grape.node.placement.PlacementCommands;
 import io.grape.raft.core.RaftGroup;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
@@ -21,6 +20,7 @@ import io.grape.simulation.move.ReplicaLog;
 import io.grape.simulation.move.ReplicaStage;
 import io.grape.simulation.node.NodeSettings;
 import io.grape.simulation.node.SimNode;
+import io.grape.store.group.HostedGroups;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

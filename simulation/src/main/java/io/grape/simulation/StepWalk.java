@@ -1,6 +1,5 @@
 package io.grape.simulation;
 
-import io.grape.node.groups.HostedGroups;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.fault.Fault;
@@ -11,6 +10,7 @@ import io.grape.simulation.move.MoveStep;
 import io.grape.simulation.move.ReplicaStage;
 import io.grape.simulation.node.SimNode;
 import io.grape.simulation.workload.SimClient;
+import io.grape.store.group.HostedGroups;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

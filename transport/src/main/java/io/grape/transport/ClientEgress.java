@@ -1,6 +1,6 @@
 package io.grape.transport;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 
 /** The way back to one client, as the node's sessions see it. Any thread. */

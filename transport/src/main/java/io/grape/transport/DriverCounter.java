@@ -3,7 +3,7 @@ package io.grape.transport;
 import io.aeron.Aeron;
 import io.aeron.Counter;
 import io.aeron.exceptions.AeronException;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.grape.transport;
 import io.aeron.Aeron;
 import io.aeron.ConcurrentPublication;
 import io.aeron.exceptions.AeronException;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.grape.transport;
 
-import io.grape.codecs.HotPath;
-import io.grape.transport.guard.ClusterSecret;
-import io.grape.transport.guard.PeerGuard;
+import io.grape.platform.HotPath;
+import io.grape.transport.auth.ClusterSecret;
+import io.grape.transport.auth.PeerGuard;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;

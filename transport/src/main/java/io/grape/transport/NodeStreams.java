@@ -1,6 +1,6 @@
 package io.grape.transport;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * What a node's inbound agent and its sessions need of a transport: {@link NodeTransport}, or a simulated network.

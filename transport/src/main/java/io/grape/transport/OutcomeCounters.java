@@ -1,6 +1,6 @@
 package io.grape.transport;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** Counts offers by outcome; written by the senders, read by anyone. */

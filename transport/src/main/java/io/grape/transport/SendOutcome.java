@@ -1,7 +1,7 @@
 package io.grape.transport;
 
 import io.aeron.Publication;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /** What became of one offer; every sender looks at it. SENT means accepted here, never delivered there. */
 public enum SendOutcome {

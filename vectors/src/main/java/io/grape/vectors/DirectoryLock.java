@@ -1,8 +1,8 @@
 package io.grape.vectors;
 
+import io.grape.platform.file.ExclusiveFile;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.ExclusiveFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

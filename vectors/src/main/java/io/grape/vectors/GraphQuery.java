@@ -1,10 +1,10 @@
 package io.grape.vectors;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.LostNodes;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.segment.Segment;
-import io.grape.vectors.tail.TailScan;
+import io.grape.vectors.unindexed.TailScan;
 import java.util.Arrays;
 
 /**

@@ -1,9 +1,9 @@
 package io.grape.vectors;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.Segment;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package io.grape.vectors;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.Segment;
 import java.lang.foreign.MemorySegment;

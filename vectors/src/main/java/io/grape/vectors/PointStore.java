@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.id.IdMapOpener;
@@ -7,7 +8,6 @@ import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorCheck;
 import io.grape.vectors.model.VectorShape;

@@ -1,11 +1,11 @@
 package io.grape.vectors;
 
+import io.grape.platform.file.DiskSpace;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
-import io.grape.vectors.segment.DiskSpace;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.SegmentLayout;
 import io.grape.vectors.segment.StoreManifest;

@@ -1,6 +1,6 @@
 package io.grape.vectors;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.vectors.segment.Segment;
 import io.grape.vectors.segment.SegmentLayout;
 import java.lang.foreign.MemorySegment;

@@ -1,10 +1,10 @@
 package io.grape.vectors;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.kernel.DistanceKernel;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.query.SearchParameters;

@@ -1,8 +1,8 @@
 package io.grape.vectors;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.DistanceKernel;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorCheck;

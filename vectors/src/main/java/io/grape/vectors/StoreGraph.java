@@ -4,7 +4,7 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.segment.DiskBudget;
-import io.grape.vectors.tail.TailCodes;
+import io.grape.vectors.unindexed.TailCodes;
 
 /**
  * What a store's searches have beside its rows.

@@ -1,8 +1,8 @@
 package io.grape.vectors;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.RowDistance;
 import io.grape.vectors.graph.RowVectors;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.Segment;

@@ -1,6 +1,6 @@
 package io.grape.vectors;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * The k best rows seen so far: a binary heap with the worst on top, in parallel arrays.

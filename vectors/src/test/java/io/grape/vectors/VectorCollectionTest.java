@@ -6,6 +6,7 @@ import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.platform.file.DiskSpace;
 import io.grape.vectors.collection.CollectionStats;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
@@ -16,7 +17,6 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.DiskSpace;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.grape.benchmarks.chaos;
 import static java.util.Objects.requireNonNull;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.cli.demo.ClusterWatch;
 import io.grape.client.ClientConfig;
 import io.grape.client.Consistency;
 import io.grape.client.GetResult;
@@ -10,8 +11,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
-import io.grape.node.demo.ClusterWatch;
-import io.grape.node.groups.OwnedShards;
+import io.grape.store.group.OwnedShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.grape.benchmarks.chaos;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
-import io.grape.node.demo.cluster.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.node.cli.CommandProvider;
+import io.grape.cli.CommandProvider;
 import java.util.List;
 
 /** Brings {@code grape bench} and {@code grape chaos}. */

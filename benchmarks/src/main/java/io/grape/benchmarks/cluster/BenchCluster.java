@@ -1,6 +1,11 @@
 package io.grape.benchmarks.cluster;
 
 import io.grape.benchmarks.process.Program;
+import io.grape.cli.demo.ClusterWatch;
+import io.grape.cli.demo.cluster.Await;
+import io.grape.cli.demo.cluster.ClusterSpec;
+import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.cli.demo.cluster.ProcessorDeal;
 import io.grape.client.BatchIngestor;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
@@ -9,11 +14,6 @@ import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
-import io.grape.node.demo.ClusterWatch;
-import io.grape.node.demo.cluster.Await;
-import io.grape.node.demo.cluster.ClusterSpec;
-import io.grape.node.demo.cluster.LocalCluster;
-import io.grape.node.demo.cluster.ProcessorDeal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

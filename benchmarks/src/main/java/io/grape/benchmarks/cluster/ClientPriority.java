@@ -1,7 +1,7 @@
 package io.grape.benchmarks.cluster;
 
 import io.grape.benchmarks.report.Report;
-import io.grape.node.demo.cluster.ProcessorDeal;
+import io.grape.cli.demo.cluster.ProcessorDeal;
 import io.grape.vectors.priority.Processors;
 import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.cluster;
 
-import io.grape.node.cli.GrapeCli;
-import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.cli.GrapeCli;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.grape.benchmarks.process.Program;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.micro;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -3,7 +3,7 @@ package io.grape.benchmarks.micro;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

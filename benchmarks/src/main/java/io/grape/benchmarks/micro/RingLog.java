@@ -1,7 +1,7 @@
 package io.grape.benchmarks.micro;
 
 import io.grape.raft.core.RaftLog;
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.raft.core.identity.LifeTable;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,10 +2,10 @@ package io.grape.benchmarks.placement;
 
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.node.groups.OwnedShards;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
+import io.grape.store.group.OwnedShards;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.process;
 
-import io.grape.node.demo.cluster.JavaCommand;
-import io.grape.node.demo.cluster.ShutdownHook;
+import io.grape.cli.demo.cluster.ShutdownHook;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

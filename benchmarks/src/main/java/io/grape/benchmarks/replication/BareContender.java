@@ -4,7 +4,7 @@ import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.replication.bare.BareClient;
 import io.grape.benchmarks.replication.bare.BareMember;
 import io.grape.benchmarks.replication.bare.BareStore;
-import io.grape.node.demo.cluster.Await;
+import io.grape.cli.demo.cluster.Await;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

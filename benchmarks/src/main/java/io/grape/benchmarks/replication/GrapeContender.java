@@ -2,9 +2,9 @@ package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.NodeProgram;
-import io.grape.node.demo.cluster.ClusterSpec;
-import io.grape.node.demo.cluster.JavaCommand;
-import io.grape.node.demo.cluster.LocalCluster;
+import io.grape.cli.demo.cluster.ClusterSpec;
+import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

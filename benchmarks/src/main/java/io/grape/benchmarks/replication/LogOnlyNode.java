@@ -1,7 +1,7 @@
 package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.chaos.nodes.ChangedMethod;
-import io.grape.node.cli.GrapeCli;
+import io.grape.cli.GrapeCli;
 import java.io.IOException;
 import java.lang.classfile.CodeBuilder;
 import java.util.List;
@@ -11,13 +11,13 @@ import java.util.List;
  * answers are as shipped, so what it gains over a whole node is what storing costs. Takes the arguments of {@code grape}.
  */
 final class LogOnlyNode {
-    private static final String STORE = "io.grape.node.state.MappedStore";
+    private static final String STORE = "io.grape.store.state.MappedStore";
 
     private LogOnlyNode() {}
 
     public static void main(String[] arguments) throws IOException {
         ChangedMethod.define(
-                "io.grape.node.state.Replies",
+                "io.grape.store.state.Replies",
                 List.of(
                         new ChangedMethod(STORE, "announce", CodeBuilder::return_),
                         new ChangedMethod(STORE, "upsert", CodeBuilder::return_)));

@@ -2,7 +2,7 @@ package io.grape.benchmarks.vectors;
 
 import io.grape.benchmarks.vectors.contender.ContenderMain;
 import io.grape.benchmarks.vectors.data.VectorSet;
-import io.grape.node.demo.cluster.ShutdownHook;
+import io.grape.cli.demo.cluster.ShutdownHook;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.grape.benchmarks.vectors;
 import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.benchmarks.vectors.contender.ContenderMain;
 import io.grape.benchmarks.vectors.data.Processes;
-import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.report.compare.Comparison;
-import io.grape.node.cli.GrapeCli;
-import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.cli.GrapeCli;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.grape.benchmarks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.chaos.network.OwnNetwork;
-import io.grape.node.cli.GrapeCli;
+import io.grape.cli.GrapeCli;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;

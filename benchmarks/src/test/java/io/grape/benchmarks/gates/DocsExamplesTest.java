@@ -2,14 +2,14 @@ package io.grape.benchmarks.gates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.cli.GrapeCli;
+import io.grape.cli.demo.cluster.ClusterSpec;
+import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
-import io.grape.node.cli.GrapeCli;
-import io.grape.node.demo.cluster.ClusterSpec;
-import io.grape.node.demo.cluster.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

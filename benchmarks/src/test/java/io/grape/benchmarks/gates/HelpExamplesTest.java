@@ -2,7 +2,7 @@ package io.grape.benchmarks.gates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.node.cli.GrapeCli;
+import io.grape.cli.GrapeCli;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

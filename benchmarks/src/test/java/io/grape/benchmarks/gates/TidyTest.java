@@ -19,7 +19,7 @@ class TidyTest {
 
     /** Where a terminal is spoken to and the process is ended: the command line, the demo and the benchmarks. */
     private static final List<String> TERMINAL =
-            List.of("io/grape/node/cli/", "io/grape/node/demo/", "io/grape/benchmarks/");
+            List.of("io/grape/cli/", "io/grape/cli/demo/", "io/grape/benchmarks/");
 
     /** Modules whose time comes in by constructor. */
     private static final Set<String> INJECTED_CLOCK = Set.of("codecs", "transport", "raft", "shards", "vectors");

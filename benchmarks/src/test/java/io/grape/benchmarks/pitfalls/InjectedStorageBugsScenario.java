@@ -35,11 +35,11 @@ class InjectedStorageBugsScenario {
                 code -> code.iload(2).ireturn()),
         REPEATED_COMMAND_IS_APPLIED_AGAIN(
                 32,
-                "io.grape.node.state.ClientWindow",
+                "io.grape.store.state.ClientWindow",
                 "holds",
                 code -> code.iconst_0().ireturn()),
-        TIME_IS_THAT_OF_THE_REPLICA(35, "io.grape.node.state.ClientTable", "advance", Bug::takeTheLocalClock),
-        UNKNOWN_COMMAND_IS_SKIPPED(37, "io.grape.node.state.StateMachine", "onOther", CodeBuilder::return_);
+        TIME_IS_THAT_OF_THE_REPLICA(35, "io.grape.store.state.ClientTable", "advance", Bug::takeTheLocalClock),
+        UNKNOWN_COMMAND_IS_SKIPPED(37, "io.grape.store.state.StateMachine", "onOther", CodeBuilder::return_);
 
         private final int row;
 
@@ -55,7 +55,7 @@ class InjectedStorageBugsScenario {
             code.aload(0)
                     .invokestatic(
                             ClassDesc.of("java.lang.System"), "nanoTime", MethodTypeDesc.of(ConstantDescs.CD_long))
-                    .putfield(ClassDesc.of("io.grape.node.state.ClientTable"), "timeMs", ConstantDescs.CD_long)
+                    .putfield(ClassDesc.of("io.grape.store.state.ClientTable"), "timeMs", ConstantDescs.CD_long)
                     .return_();
         }
     }

@@ -1,7 +1,7 @@
 package io.grape.client.session;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.grape.client.session;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.transport.driver.WakeableIdle;
 import java.util.List;

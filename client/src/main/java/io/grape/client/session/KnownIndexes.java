@@ -1,6 +1,6 @@
 package io.grape.client.session;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /** The highest index of each group's log that a node said is committed. Polling thread. */

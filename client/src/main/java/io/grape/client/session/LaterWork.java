@@ -1,6 +1,6 @@
 package io.grape.client.session;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;

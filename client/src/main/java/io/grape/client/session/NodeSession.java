@@ -1,6 +1,6 @@
 package io.grape.client.session;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.transport.SendOutcome;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -1,7 +1,6 @@
 package io.grape.client.session;
 
 import io.grape.codecs.FrameCheck;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
 import io.grape.codecs.sbe.CountReplyDecoder;
@@ -17,6 +16,7 @@ import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.shards.ShardTableCodec;
 import io.grape.transport.MessageHandler;

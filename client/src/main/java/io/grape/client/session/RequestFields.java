@@ -1,6 +1,5 @@
 package io.grape.client.session;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ChangeNodeEncoder;
 import io.grape.codecs.sbe.CountEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
@@ -16,6 +15,7 @@ import io.grape.codecs.sbe.SearchBatchEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 

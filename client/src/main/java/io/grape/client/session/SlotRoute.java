@@ -1,6 +1,5 @@
 package io.grape.client.session;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
@@ -8,6 +7,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;

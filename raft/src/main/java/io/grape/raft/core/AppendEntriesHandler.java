@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.EntryType;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import org.agrona.DirectBuffer;

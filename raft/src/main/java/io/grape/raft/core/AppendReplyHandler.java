@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyDecoder;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 
 /**

@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Whether the state machine of a replica keeps up with its log. One that does not can lead, but clients would wait until it has

@@ -1,7 +1,7 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.BeatState;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.liveness.BeatAdapter;
 import io.grape.raft.core.progress.Progress;
 

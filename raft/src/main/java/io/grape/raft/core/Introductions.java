@@ -1,10 +1,10 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.IntroductionDecoder;
 import io.grape.codecs.sbe.LifeVerdict;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.quorum.Quorum;

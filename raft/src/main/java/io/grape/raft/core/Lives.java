@@ -1,9 +1,9 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.LifeVerdict;
-import io.grape.raft.core.lives.Incarnation;
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.identity.Incarnation;
+import io.grape.raft.core.identity.LifeTable;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.membership.MembershipHistory;
 

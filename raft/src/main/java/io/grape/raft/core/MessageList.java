@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;

@@ -5,7 +5,7 @@ package io.grape.raft.core;
  *
  * @param diskId      drawn at random when the data directory was made; 0 if lives are not told apart, as in tests of
  *                    something else: then the replica vouches for itself and remembers peers only in memory
- * @param incarnation this life of it, see {@link io.grape.raft.core.lives.Incarnation}
+ * @param incarnation this life of it, see {@link io.grape.raft.core.identity.Incarnation}
  * @param formation   when the replica may vote on a new disk
  * @param mayForget   whether a power cut may take back what this replica acknowledged, by its sync policy
  */

@@ -1,6 +1,5 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
@@ -11,6 +10,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 

@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.HashSet;
 import java.util.List;
 

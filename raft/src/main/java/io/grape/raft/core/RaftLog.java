@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.raft.core.identity.LifeTable;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

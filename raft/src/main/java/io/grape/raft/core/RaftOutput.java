@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.liveness.BeatList;
 import java.util.function.IntToLongFunction;
 

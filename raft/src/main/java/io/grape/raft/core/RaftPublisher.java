@@ -1,6 +1,5 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.AppendEntriesEncoder;
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyEncoder;
@@ -15,6 +14,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
 import io.grape.codecs.sbe.VoteRequestEncoder;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;

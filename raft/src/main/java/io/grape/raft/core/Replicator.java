@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressState;
 import io.grape.raft.core.progress.SlowStart;

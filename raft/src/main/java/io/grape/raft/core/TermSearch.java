@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /** Finds where a term begins or ends in a log. Terms never fall along a log, so both are binary searches. */
 final class TermSearch {

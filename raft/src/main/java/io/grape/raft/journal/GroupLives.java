@@ -6,7 +6,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.LIFE_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.LIFE_STATE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.raft.core.identity.LifeTable;
 import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import org.agrona.DirectBuffer;

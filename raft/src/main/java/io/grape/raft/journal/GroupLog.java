@@ -16,10 +16,10 @@ import static io.grape.raft.journal.record.RecordDescriptor.TRUNCATION;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.RaftLog;
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.raft.core.identity.LifeTable;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;
 import org.agrona.DirectBuffer;

@@ -12,7 +12,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.UNDER_REPAIR;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.WHOLE;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import org.agrona.DirectBuffer;

@@ -2,12 +2,12 @@ package io.grape.raft.journal;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.core.HardState;
 import io.grape.raft.journal.record.FrameReader;
-import io.grape.raft.journal.segment.FileOps;
-import io.grape.raft.journal.segment.PlatformFiles;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDirectory;

@@ -1,13 +1,13 @@
 package io.grape.raft.journal;
 
 import io.grape.codecs.GrapeException;
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.JournalFile;
+import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.journal.JournalReport.FileState;
 import io.grape.raft.journal.JournalReport.Problem;
 import io.grape.raft.journal.JournalReport.SegmentFile;
 import io.grape.raft.journal.record.FrameReader;
-import io.grape.raft.journal.segment.FileOps;
-import io.grape.raft.journal.segment.JournalFile;
-import io.grape.raft.journal.segment.PlatformFiles;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDescriptor.Header;

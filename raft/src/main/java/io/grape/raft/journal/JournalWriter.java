@@ -8,12 +8,12 @@ import static io.grape.raft.journal.record.RecordDescriptor.align;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.platform.file.JournalFile;
 import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.AppendBackEnd;
-import io.grape.raft.journal.segment.JournalFile;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentPool;

@@ -1,6 +1,6 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

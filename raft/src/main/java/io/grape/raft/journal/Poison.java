@@ -2,8 +2,8 @@ package io.grape.raft.journal;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.ENTRY;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentPool;

@@ -1,7 +1,7 @@
 package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.LogEntry;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.grape.raft.pipeline;
 
 import io.grape.codecs.FaultException;
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.EntryType;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftOutput;
 import io.grape.raft.core.ReadResults;

@@ -2,7 +2,7 @@ package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.EventPoller;
 import com.lmax.disruptor.Sequence;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.MessageList;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftOutput;

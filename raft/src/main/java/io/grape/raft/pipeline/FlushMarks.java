@@ -1,6 +1,6 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * The journal writes whose force is awaited, oldest first: position, and for each group in it the (term, index) that it

@@ -1,7 +1,7 @@
 package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import io.grape.raft.journal.GroupLog;

@@ -1,6 +1,6 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * What other threads may know of a group: written by the pipeline, read by anyone.

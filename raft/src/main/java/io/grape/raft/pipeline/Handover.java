@@ -1,6 +1,6 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import java.util.concurrent.CountDownLatch;

@@ -3,7 +3,7 @@ package io.grape.raft.pipeline;
 import com.lmax.disruptor.EventPoller;
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.YieldingWaitStrategy;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 
 /**

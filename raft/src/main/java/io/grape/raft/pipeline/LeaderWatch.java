@@ -1,6 +1,6 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftTiming;
 import java.util.ArrayList;
 import java.util.List;

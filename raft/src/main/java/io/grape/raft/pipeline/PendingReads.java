@@ -1,6 +1,6 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 

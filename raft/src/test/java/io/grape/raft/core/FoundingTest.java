@@ -4,7 +4,7 @@ import static io.grape.raft.core.TestReplica.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
-import io.grape.raft.core.lives.Incarnation;
+import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;

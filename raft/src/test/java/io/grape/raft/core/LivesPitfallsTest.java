@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.LifeVerdict;
-import io.grape.raft.core.lives.Incarnation;
+import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
 import java.util.List;
 import java.util.stream.IntStream;

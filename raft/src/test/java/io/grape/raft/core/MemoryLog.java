@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.raft.core.identity.LifeTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.raft.core.lives.Incarnation;
+import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.spec.TraceRecorder;
 import java.util.ArrayList;

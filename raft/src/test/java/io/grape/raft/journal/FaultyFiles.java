@@ -1,8 +1,8 @@
 package io.grape.raft.journal;
 
-import io.grape.raft.journal.segment.FileOps;
-import io.grape.raft.journal.segment.JournalFile;
-import io.grape.raft.journal.segment.PlatformFiles;
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.JournalFile;
+import io.grape.platform.file.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.grape.raft.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.raft.journal.segment.FileOps;
-import io.grape.raft.journal.segment.PlatformFiles;
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.grape.raft.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.raft.core.lives.LifeTable;
+import io.grape.raft.core.identity.LifeTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

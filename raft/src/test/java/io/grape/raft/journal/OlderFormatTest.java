@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
+import io.grape.platform.SaltedCrc;
 import io.grape.raft.journal.record.RecordDescriptor;
-import io.grape.raft.journal.record.SaltedCrc;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.io.IOException;
 import java.nio.ByteBuffer;

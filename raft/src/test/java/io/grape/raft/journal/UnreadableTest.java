@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.raft.journal.segment.JournalFile;
-import io.grape.raft.journal.segment.PlatformFiles;
+import io.grape.platform.file.JournalFile;
+import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.io.IOException;
 import java.nio.ByteBuffer;

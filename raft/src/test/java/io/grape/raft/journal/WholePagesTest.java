@@ -1,6 +1,6 @@
 package io.grape.raft.journal;
 
-import static io.grape.raft.journal.segment.JournalFile.PAGE_BYTES;
+import static io.grape.platform.file.JournalFile.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.codecs.FaultException;
 import io.grape.raft.core.Formation;
 import io.grape.raft.core.NodeLife;
-import io.grape.raft.core.lives.Incarnation;
+import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.journal.GroupLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;

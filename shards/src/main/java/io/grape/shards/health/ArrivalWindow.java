@@ -1,6 +1,6 @@
 package io.grape.shards.health;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * The last intervals between heartbeats of one node, and how unlikely its present silence is.

@@ -1,6 +1,6 @@
 package io.grape.shards.health;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**

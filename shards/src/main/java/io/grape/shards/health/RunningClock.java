@@ -1,6 +1,6 @@
 package io.grape.shards.health;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Counts only the time in which this process ran.

@@ -1,6 +1,6 @@
 package io.grape.shards.load;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**

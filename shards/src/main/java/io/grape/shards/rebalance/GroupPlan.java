@@ -1,7 +1,7 @@
 package io.grape.shards.rebalance;
 
 import io.grape.shards.ShardTable;
-import io.grape.shards.handoff.MigrationTable;
+import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.planner.Move;
 import io.grape.shards.planner.Plan;
 import io.grape.shards.planner.PlanRequest;

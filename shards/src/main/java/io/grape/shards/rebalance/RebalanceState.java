@@ -1,6 +1,6 @@
 package io.grape.shards.rebalance;
 
-import io.grape.shards.handoff.Bytes;
+import io.grape.shards.migration.Bytes;
 import io.grape.shards.planner.MoveReason;
 import java.util.ArrayList;
 import java.util.List;

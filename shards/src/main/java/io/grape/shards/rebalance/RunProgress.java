@@ -2,8 +2,8 @@ package io.grape.shards.rebalance;
 
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
-import io.grape.shards.handoff.MigrationRecord.State;
-import io.grape.shards.handoff.MigrationTable;
+import io.grape.shards.migration.MigrationRecord.State;
+import io.grape.shards.migration.MigrationTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

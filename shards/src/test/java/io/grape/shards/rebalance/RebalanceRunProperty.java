@@ -6,7 +6,7 @@ import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
-import io.grape.shards.handoff.MigrationTable;
+import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.planner.MoveReason;
 import io.grape.shards.planner.PlannerLimits;
 import io.grape.shards.planner.UnitStats;

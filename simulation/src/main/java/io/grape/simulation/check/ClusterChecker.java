@@ -1,12 +1,12 @@
 package io.grape.simulation.check;
 
-import io.grape.node.state.StateMachine;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.move.MoveCommand;
 import io.grape.simulation.move.MoveLog;
 import io.grape.simulation.move.ReplicaLog;
 import io.grape.simulation.node.NodeObserver;
 import io.grape.simulation.node.SimNode;
+import io.grape.store.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;

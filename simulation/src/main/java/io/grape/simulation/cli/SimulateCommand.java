@@ -1,6 +1,6 @@
 package io.grape.simulation.cli;
 
-import io.grape.node.cli.ExitCode;
+import io.grape.cli.ExitCode;
 import io.grape.simulation.RunResult;
 import io.grape.simulation.Simulation;
 import io.grape.simulation.SimulationConfig;

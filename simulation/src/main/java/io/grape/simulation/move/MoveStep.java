@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The numbered steps of a hand-off, each a command in the log of the group that takes it. What
- * {@code io.grape.shards.handoff.HandoffStep} names as to be done, this names as done or proposed.
+ * {@code io.grape.shards.migration.HandoffStep} names as to be done, this names as done or proposed.
  */
 public enum MoveStep {
     /** Group 0: the migration begins. */

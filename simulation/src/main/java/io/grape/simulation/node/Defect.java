@@ -1,6 +1,6 @@
 package io.grape.simulation.node;
 
-import io.grape.shards.handoff.HandoffGuards;
+import io.grape.shards.migration.HandoffGuards;
 
 /**
  * What a simulated node can be built to do wrong, to prove that the checks would notice. {@link #NONE} is the product.

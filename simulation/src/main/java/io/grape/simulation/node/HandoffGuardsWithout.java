@@ -1,7 +1,7 @@
 package io.grape.simulation.node;
 
-import io.grape.shards.handoff.HandoffGuards;
-import io.grape.shards.handoff.MigrationRecord;
+import io.grape.shards.migration.HandoffGuards;
+import io.grape.shards.migration.MigrationRecord;
 
 /** The guards of hand-offs, each time without one. */
 final class HandoffGuardsWithout {

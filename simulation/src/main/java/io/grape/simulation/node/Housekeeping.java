@@ -2,7 +2,6 @@ package io.grape.simulation.node;
 
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.sbe.EntryType;
-import io.grape.node.state.StateMachine;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
@@ -10,6 +9,7 @@ import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.store.state.StateMachine;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 

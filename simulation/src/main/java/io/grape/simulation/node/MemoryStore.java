@@ -2,9 +2,9 @@ package io.grape.simulation.node;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
-import io.grape.node.state.CollectionStore;
-import io.grape.node.state.StoreReader;
-import io.grape.node.state.StoreSearcher;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.state.StoreReader;
+import io.grape.store.state.StoreSearcher;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.query.SearchParameters;
 import java.nio.ByteOrder;

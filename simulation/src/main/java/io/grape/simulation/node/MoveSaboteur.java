@@ -1,17 +1,17 @@
 package io.grape.simulation.node;
 
+import io.grape.cluster.InboundDuty;
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.sbe.HandoffAction;
 import io.grape.codecs.sbe.MigrationAction;
-import io.grape.node.groups.ClusterState;
-import io.grape.node.groups.HostedGroup;
-import io.grape.node.groups.HostedGroups;
-import io.grape.node.groups.InboundDuty;
-import io.grape.node.groups.OwnedShards;
 import io.grape.raft.pipeline.InboundRing;
-import io.grape.shards.handoff.MigrationRecord;
-import io.grape.shards.handoff.MigrationTable;
-import io.grape.shards.handoff.group.ShardViews;
+import io.grape.shards.migration.MigrationRecord;
+import io.grape.shards.migration.MigrationTable;
+import io.grape.shards.migration.group.ShardViews;
 import io.grape.simulation.move.MoveCommand;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Proposes what a coordinator without one of the guards 1, 2, 3 and 7 would: those are kept by who proposes, not by who applies. */

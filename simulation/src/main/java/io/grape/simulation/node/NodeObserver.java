@@ -1,7 +1,7 @@
 package io.grape.simulation.node;
 
-import io.grape.node.state.StateMachine;
 import io.grape.simulation.move.ReplicaLog;
+import io.grape.store.state.StateMachine;
 import org.agrona.DirectBuffer;
 
 /** Hears what nodes do, for checks and traces. Called in the middle of a node's turn. */

@@ -1,15 +1,15 @@
 package io.grape.simulation.node;
 
-import io.grape.node.config.MemberConfig;
-import io.grape.node.config.NodeLimits;
-import io.grape.node.placement.PlacementRules;
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.placement.PlacementRules;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.shards.ShardTable;
-import io.grape.shards.handoff.HandoffLimits;
+import io.grape.shards.migration.HandoffLimits;
 import io.grape.shards.table.FirstTable;
+import io.grape.store.config.NodeLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

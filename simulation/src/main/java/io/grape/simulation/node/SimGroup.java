@@ -1,11 +1,11 @@
 package io.grape.simulation.node;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.node.groups.HostedGroup;
-import io.grape.node.state.StateMachine;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.pipeline.GroupSlot;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.state.StateMachine;
 
 /**
  * What there is of one group in one process, as {@code io.grape.node.GroupParts} has it.

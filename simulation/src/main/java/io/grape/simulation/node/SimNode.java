@@ -2,7 +2,6 @@ package io.grape.simulation.node;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.node.state.StateMachine;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.journal.GroupLog;
 import io.grape.shards.ShardTable;
@@ -10,6 +9,7 @@ import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualClock;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.simulation.world.VirtualNetwork;
+import io.grape.store.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

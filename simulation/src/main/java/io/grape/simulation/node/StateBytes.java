@@ -1,9 +1,9 @@
 package io.grape.simulation.node;
 
-import io.grape.node.state.Collection;
-import io.grape.node.state.CollectionStore;
-import io.grape.node.state.NoStore;
-import io.grape.node.state.StateMachine;
+import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.grape.simulation.world;
 
-import io.grape.raft.journal.segment.FileOps;
-import io.grape.raft.journal.segment.JournalFile;
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.JournalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

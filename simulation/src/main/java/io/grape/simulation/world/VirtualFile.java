@@ -1,6 +1,6 @@
 package io.grape.simulation.world;
 
-import io.grape.raft.journal.segment.JournalFile;
+import io.grape.platform.file.JournalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

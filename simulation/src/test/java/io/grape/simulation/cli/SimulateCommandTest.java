@@ -2,7 +2,7 @@ package io.grape.simulation.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.node.cli.ExitCode;
+import io.grape.cli.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

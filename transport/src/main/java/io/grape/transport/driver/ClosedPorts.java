@@ -3,7 +3,7 @@ package io.grape.transport.driver;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;

@@ -1,6 +1,6 @@
 package io.grape.transport.driver;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.nio.ByteBuffer;
 import java.util.function.ToIntFunction;
 import org.agrona.BufferUtil;

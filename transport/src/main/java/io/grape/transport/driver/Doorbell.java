@@ -1,6 +1,6 @@
 package io.grape.transport.driver;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;

@@ -1,6 +1,6 @@
 package io.grape.transport.driver;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectCache;
 

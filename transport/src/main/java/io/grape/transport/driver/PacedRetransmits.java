@@ -2,7 +2,7 @@ package io.grape.transport.driver;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.UnicastFlowControl;
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 

@@ -1,6 +1,6 @@
 package io.grape.transport.driver;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;

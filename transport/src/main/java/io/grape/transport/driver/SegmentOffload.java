@@ -3,7 +3,7 @@ package io.grape.transport.driver;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;

@@ -1,6 +1,6 @@
 package io.grape.transport.driver;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

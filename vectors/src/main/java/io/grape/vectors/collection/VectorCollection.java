@@ -1,5 +1,6 @@
 package io.grape.vectors.collection;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
@@ -7,7 +8,6 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.kernel.DistanceKernel;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;

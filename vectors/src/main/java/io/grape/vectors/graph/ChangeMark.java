@@ -1,8 +1,8 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.file.DurableFile;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * How distances grow with the rank: the squared distance of the r-th neighbour is about that of the n-th times {@code (r / n)^e}, and

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Entries by the nearest of a few of them, so that a search need not look at all: it compares the heads of the groups and then the

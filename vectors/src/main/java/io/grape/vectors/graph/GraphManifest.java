@@ -1,9 +1,9 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.file.DurableFile;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskReads;
-import io.grape.vectors.segment.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 
 /** A reusable search of one graph; owned by one thread, which must be pinned while it searches. */
 public final class GraphSearcher implements AutoCloseable {

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.segment.AddressSpace;
+import io.grape.platform.AddressSpace;
 import java.util.Arrays;
 
 /**

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Live nodes that a search of the graph may not meet, because a process died while it changed the lists: compared one by one until

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of the recall of each beam, and whether anybody asked. Any thread. */

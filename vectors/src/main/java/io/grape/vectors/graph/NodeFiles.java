@@ -1,8 +1,8 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.simd.LinkLoads;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.model.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;

@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /** Spin locks for the lists of nodes, shared by nodes whose numbers collide; held for microseconds, by linkers only. */

@@ -1,8 +1,8 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.simd.LevelRounding;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.model.HotPath;
 
 /**
  * Rounds the components of a query to whole steps.

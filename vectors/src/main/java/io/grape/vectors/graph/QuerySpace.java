@@ -1,7 +1,7 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
-import io.grape.vectors.segment.AddressSpace;
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 import java.util.BitSet;
 

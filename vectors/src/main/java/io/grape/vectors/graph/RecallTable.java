@@ -1,6 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * How much each beam found of what a very wide one finds, measured on a graph: from it comes the beam for a wanted recall. Immutable;

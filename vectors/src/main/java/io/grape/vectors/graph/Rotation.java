@@ -1,8 +1,8 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.simd.Transforms;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.model.HotPath;
 import java.util.SplittableRandom;
 
 /**

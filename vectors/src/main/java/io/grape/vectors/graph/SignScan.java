@@ -1,9 +1,9 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.simd.SignSums;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.model.HotPath;
-import io.grape.vectors.segment.AddressSpace;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -2,7 +2,7 @@ package io.grape.vectors.graph;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;

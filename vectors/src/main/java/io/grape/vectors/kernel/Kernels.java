@@ -1,6 +1,6 @@
 package io.grape.vectors.kernel;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,6 @@
 package io.grape.vectors.kernel;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;

@@ -1,6 +1,6 @@
 package io.grape.vectors.query;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;

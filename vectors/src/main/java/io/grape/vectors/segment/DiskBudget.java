@@ -2,6 +2,7 @@ package io.grape.vectors.segment;
 
 import static java.util.Objects.requireNonNull;
 
+import io.grape.platform.file.DiskSpace;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.grape.vectors.segment;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.HotPath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

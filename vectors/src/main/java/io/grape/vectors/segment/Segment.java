@@ -1,6 +1,7 @@
 package io.grape.vectors.segment;
 
-import io.grape.vectors.model.HotPath;
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;

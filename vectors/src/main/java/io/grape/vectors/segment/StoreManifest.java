@@ -1,5 +1,6 @@
 package io.grape.vectors.segment;
 
+import io.grape.platform.file.DurableFile;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;

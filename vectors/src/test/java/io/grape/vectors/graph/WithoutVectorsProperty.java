@@ -2,10 +2,10 @@ package io.grape.vectors.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.segment.AddressSpace;
 import io.grape.vectors.segment.DiskBudget;
 import java.io.IOException;
 import java.lang.foreign.Arena;

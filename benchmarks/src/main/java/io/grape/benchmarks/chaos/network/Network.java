@@ -1,7 +1,7 @@
 package io.grape.benchmarks.chaos.network;
 
 import io.grape.benchmarks.process.Program;
-import io.grape.node.demo.cluster.Hosts;
+import io.grape.cli.demo.cluster.Hosts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -49,26 +49,26 @@ public enum BrokenBuild {
                             yes -> yes.iconst_1().ireturn(), no -> no.iconst_0().ireturn()))),
     /** A shard that is about to be handed over goes on taking writes. */
     HANDOFF_WITHOUT_SEAL(new Change(
-            "io.grape.node.groups.InboundDuty",
-            "io.grape.node.groups.OwnedShards",
+            "io.grape.cluster.InboundDuty",
+            "io.grape.store.group.OwnedShards",
             "judge",
             BrokenBuild::judgeOnlyOwnership)),
     /** A repeated write is applied again. */
     DEDUPE_OFF(new Change(
-            "io.grape.node.state.Replies",
-            "io.grape.node.state.ClientWindow",
+            "io.grape.store.state.Replies",
+            "io.grape.store.state.ClientWindow",
             "holds",
             code -> code.iconst_0().ireturn())),
     /** A checkpoint names rows that were not forced. Seen by cutting the power of a file system. */
     CHECKPOINT_NOT_FORCED(
             new Change(
-                    "io.grape.vectors.segment.DiskSpace",
+                    "io.grape.platform.file.DiskSpace",
                     "io.grape.vectors.segment.StoreImage",
                     "writeAhead",
                     CodeBuilder::return_),
             new Change(
-                    "io.grape.node.checkpoint.CheckpointStep",
-                    "io.grape.node.checkpoint.PlatformCheckpointFiles",
+                    "io.grape.store.checkpoint.CheckpointStep",
+                    "io.grape.store.checkpoint.PlatformCheckpointFiles",
                     "forceStore",
                     CodeBuilder::return_));
 
@@ -95,9 +95,9 @@ public enum BrokenBuild {
     }
 
     private static void judgeOnlyOwnership(CodeBuilder code) {
-        ClassDesc owned = ClassDesc.of("io.grape.node.groups.OwnedShards");
-        ClassDesc shards = ClassDesc.of("io.grape.shards.handoff.group.GroupShards");
-        ClassDesc access = ClassDesc.of("io.grape.shards.handoff.group.Access");
+        ClassDesc owned = ClassDesc.of("io.grape.store.group.OwnedShards");
+        ClassDesc shards = ClassDesc.of("io.grape.shards.migration.group.GroupShards");
+        ClassDesc access = ClassDesc.of("io.grape.shards.migration.group.Access");
         ClassDesc errors = ClassDesc.of("io.grape.codecs.sbe.ErrorCode");
         code.aload(0)
                 .getfield(owned, "shards", shards)

@@ -6,7 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.process.Program;
-import io.grape.node.demo.cluster.ShutdownHook;
+import io.grape.cli.demo.cluster.ShutdownHook;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

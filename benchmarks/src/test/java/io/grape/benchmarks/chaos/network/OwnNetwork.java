@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.process.Program;
-import io.grape.node.demo.cluster.JavaCommand;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.grape.benchmarks.chaos.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.raft.journal.segment.JournalFile;
+import io.grape.platform.file.JournalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

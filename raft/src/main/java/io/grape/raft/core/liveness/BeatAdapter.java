@@ -1,10 +1,10 @@
 package io.grape.raft.core.liveness;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.BeatState;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,11 +1,11 @@
 package io.grape.raft.core.liveness;
 
-import io.grape.codecs.HotPath;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatEncoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyEncoder;
+import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,7 +1,7 @@
 package io.grape.raft.core.liveness;
 
-import io.grape.codecs.HotPath;
-import io.grape.raft.core.lives.Incarnation;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.identity.Incarnation;
 import java.util.Arrays;
 
 /**

@@ -1,6 +1,6 @@
 package io.grape.raft.core.membership;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToLongFunction;

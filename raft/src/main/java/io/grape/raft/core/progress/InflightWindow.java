@@ -1,6 +1,6 @@
 package io.grape.raft.core.progress;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Appends sent to one peer and not yet answered, bounded by number and by bytes.

@@ -1,6 +1,6 @@
 package io.grape.raft.core.progress;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.quorum.Quorum;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.grape.raft.core.progress;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * What a leader knows of one peer's log, for one term.

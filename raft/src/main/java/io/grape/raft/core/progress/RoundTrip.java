@@ -1,6 +1,6 @@
 package io.grape.raft.core.progress;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * When each recent request to a peer was sent, and how long answers take.

@@ -1,6 +1,6 @@
 package io.grape.raft.core.progress;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * How fast a learner is sent the log that it lacks while its group has clients: slowly at first, and twice as fast every few seconds, after the slow start

@@ -1,6 +1,6 @@
 package io.grape.raft.core.quorum;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Majorities. Paper, section 5.3; joint majorities: section 6.

@@ -1,6 +1,6 @@
 package io.grape.raft.core.read;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 
 /**
  * Reads that wait, in order: first for the leader's first commit of its term, then for a round of answers that proves

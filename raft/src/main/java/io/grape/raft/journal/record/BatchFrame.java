@@ -15,7 +15,8 @@ import static io.grape.raft.journal.record.RecordDescriptor.RECORD_TYPE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
+import io.grape.platform.SaltedCrc;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.grape.raft.journal.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.grape.codecs.HotPath;
+import io.grape.platform.HotPath;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

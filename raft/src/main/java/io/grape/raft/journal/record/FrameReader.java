@@ -14,6 +14,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.RECORD_TYPE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
+import io.grape.platform.SaltedCrc;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,5 +1,6 @@
 package io.grape.raft.journal.segment;
 
+import io.grape.platform.file.JournalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

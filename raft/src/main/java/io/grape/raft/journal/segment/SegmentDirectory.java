@@ -4,6 +4,8 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.JournalFile;
 import io.grape.raft.journal.segment.SegmentDescriptor.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;

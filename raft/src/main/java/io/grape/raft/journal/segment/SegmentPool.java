@@ -3,6 +3,7 @@ package io.grape.raft.journal.segment;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.FileOps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
 import io.grape.vectors.kernel.Species;
-import io.grape.vectors.model.HotPath;
-import io.grape.vectors.segment.AddressSpace;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;

@@ -1,9 +1,9 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
 import io.grape.vectors.kernel.LaneSum;
 import io.grape.vectors.kernel.Species;
-import io.grape.vectors.model.HotPath;
-import io.grape.vectors.segment.AddressSpace;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorSpecies;

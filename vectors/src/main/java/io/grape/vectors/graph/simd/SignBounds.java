@@ -1,7 +1,7 @@
 package io.grape.vectors.graph.simd;
 
+import io.grape.platform.HotPath;
 import io.grape.vectors.kernel.Species;
-import io.grape.vectors.model.HotPath;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;

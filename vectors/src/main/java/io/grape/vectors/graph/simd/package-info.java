@@ -6,7 +6,7 @@
  * profile only, and where that is not ripe every vector becomes an object for good. The same holds for the kernels.
  *
  * <p>Classes here are not touched before {@link io.grape.vectors.kernel.Kernels#usesVectors} has said so: linking them loads the
- * incubator module's classes. Stateless, any thread; addresses are those of {@link io.grape.vectors.segment.AddressSpace#ALL}.
+ * incubator module's classes. Stateless, any thread; addresses are those of {@link io.grape.platform.AddressSpace#ALL}.
  */
 @NullMarked
 package io.grape.vectors.graph.simd;

@@ -1,0 +1,365 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.client.NodeStatus;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardTable;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Help.Ansi;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * What the nodes of a cluster said of themselves and of their groups, at one moment or nearly so.
+ *
+ * @param nodes  by ascending id
+ * @param groups by ascending id; group 0 knows the collections and the shards, the others hold points
+ * @param shards of the cluster
+ */
+record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
+    private static final int METADATA = 0;
+    /** Of a node that lives; whoever asks wants to know soon which one does not. */
+    private static final int ANSWER_SECONDS = 2;
+
+    private static final String GROUPS = "%5s  %6s %6s %8s %10s %12s %8s %10s  %s%n";
+    private static final String NODES = "%5s  %-9s %6s %10s %12s %8s  %-6s %-18s %s%n";
+
+    /**
+     * One node.
+     *
+     * @param nodeId  the node
+     * @param status  what it said of group 0 and of itself; null if it did not answer
+     * @param problem why not
+     */
+    record Node(int nodeId, @Nullable NodeStatus status, String problem) {}
+
+    /**
+     * One group.
+     *
+     * @param groupId  the group
+     * @param members  nodes with a replica
+     * @param replicas what those of them said that answered
+     * @param shards   that it owns
+     */
+    record Group(int groupId, List<Integer> members, List<NodeStatus> replicas, int shards) {
+        /** Returns the leader of the newest term that a replica knows of, or -1. */
+        int leaderNodeId() {
+            NodeStatus newest = null;
+            for (NodeStatus status : replicas) {
+                if (status.leaderNodeId() >= 0 && (newest == null || status.term() > newest.term())) {
+                    newest = status;
+                }
+            }
+            return newest == null ? -1 : newest.leaderNodeId();
+        }
+
+        /** Returns whether a majority of the members follow the same leader. */
+        boolean isLed() {
+            int leader = leaderNodeId();
+            long follow = replicas.stream()
+                    .filter(status -> leader >= 0 && status.leaderNodeId() == leader)
+                    .count();
+            return follow > members.size() / 2;
+        }
+
+        boolean isWhole() {
+            int leader = leaderNodeId();
+            return leader >= 0
+                    && replicas.size() == members.size()
+                    && replicas.stream().allMatch(status -> status.leaderNodeId() == leader);
+        }
+
+        long term() {
+            return replicas.stream().mapToLong(NodeStatus::term).max().orElse(0);
+        }
+
+        long commitIndex() {
+            return replicas.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
+        }
+
+        long points() {
+            return replicas.stream().mapToLong(NodeStatus::points).max().orElse(0);
+        }
+
+        long lag(NodeStatus status) {
+            return Math.max(0, commitIndex() - status.appliedIndex());
+        }
+
+        long greatestLag() {
+            return replicas.stream().mapToLong(this::lag).max().orElse(0);
+        }
+    }
+
+    /** Asks every member about each of its groups. */
+    static ClusterReport of(GrapeClient client) {
+        ShardTable table = client.shards().table();
+        Map<Integer, List<Integer>> members = new LinkedHashMap<>();
+        members.put(METADATA, client.memberIds());
+        for (ShardGroup group : table.groups()) {
+            if (group.groupId() != METADATA) {
+                members.put(group.groupId(), group.members());
+            }
+        }
+        // All at once: a node that is down is waited for, and the others not again for each of those.
+        Map<Integer, CompletableFuture<NodeStatus>> asked = new LinkedHashMap<>();
+        client.memberIds().forEach(nodeId -> asked.put(nodeId, ask(client, nodeId)));
+        List<Node> nodes = new ArrayList<>();
+        asked.forEach((nodeId, answer) -> nodes.add(answered(nodeId, answer)));
+        List<Integer> answering = nodes.stream()
+                .filter(node -> node.status() != null)
+                .map(Node::nodeId)
+                .toList();
+        List<Group> groups = new ArrayList<>();
+        members.forEach((groupId, ids) -> groups.add(
+                new Group(groupId, ids, replicas(client, groupId, ids, answering, nodes), shardsOf(table, groupId))));
+        return new ClusterReport(nodes, groups, table.shardCount());
+    }
+
+    private static CompletableFuture<NodeStatus> ask(GrapeClient client, int nodeId) {
+        try {
+            return client.node(nodeId).statusAsync(METADATA).orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS);
+        } catch (GrapeException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+    }
+
+    private static Node answered(int nodeId, CompletableFuture<NodeStatus> answer) {
+        try {
+            return new Node(nodeId, answer.join(), "");
+        } catch (CompletionException failed) {
+            String problem = failed.getCause() instanceof GrapeException refused
+                    ? refused.code() + ": " + refused.getMessage()
+                    : ErrorCode.TIMED_OUT + ": no answer within " + ANSWER_SECONDS + " s";
+            return new Node(nodeId, null, problem);
+        }
+    }
+
+    private static List<NodeStatus> replicas(
+            GrapeClient client, int groupId, List<Integer> members, List<Integer> answering, List<Node> nodes) {
+        if (groupId == METADATA) {
+            return nodes.stream().map(Node::status).filter(Objects::nonNull).toList();
+        }
+        List<CompletableFuture<NodeStatus>> asked = members.stream()
+                .filter(answering::contains)
+                .map(nodeId -> client.node(nodeId).statusAsync(groupId))
+                .toList();
+        // One that has no replica yet counts as one that does not answer, and the group as not whole: the table says
+        // so.
+        return asked.stream()
+                .map(each -> each.handle((status, failure) -> status).join())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static int shardsOf(ShardTable table, int groupId) {
+        int count = 0;
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            count += table.groupOf(shard) == groupId ? 1 : 0;
+        }
+        return count;
+    }
+
+    List<NodeStatus> answers() {
+        return nodes.stream().map(Node::status).filter(Objects::nonNull).toList();
+    }
+
+    boolean isComplete() {
+        return answers().size() == nodes.size();
+    }
+
+    /** Green: every replica of every group answers and follows its leader; yellow: a majority of each does; red: of one it does not. */
+    String health() {
+        if (isComplete() && groups.stream().allMatch(Group::isWhole)) {
+            return "green";
+        }
+        return groups.stream().allMatch(Group::isLed) ? "yellow" : "red";
+    }
+
+    /** Returns the leader of group 0, or -1. */
+    int leaderNodeId() {
+        return groups.stream()
+                .filter(group -> group.groupId() == METADATA)
+                .mapToInt(Group::leaderNodeId)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    /** Returns the entries that are committed in all groups. */
+    long committed() {
+        return groups.stream().mapToLong(Group::commitIndex).sum();
+    }
+
+    private long points() {
+        return groups.stream()
+                .filter(group -> group.groupId() != METADATA)
+                .mapToLong(Group::points)
+                .sum();
+    }
+
+    private long greatestLag() {
+        return groups.stream().mapToLong(Group::greatestLag).max().orElse(0);
+    }
+
+    private long lagOf(int nodeId) {
+        long greatest = 0;
+        for (Group group : groups) {
+            for (NodeStatus status : group.replicas()) {
+                greatest = Math.max(greatest, status.nodeId() == nodeId ? group.lag(status) : 0);
+            }
+        }
+        return greatest;
+    }
+
+    private List<Integer> ledBy(int nodeId) {
+        return groups.stream()
+                .filter(group -> group.leaderNodeId() == nodeId)
+                .map(Group::groupId)
+                .toList();
+    }
+
+    /** Prints a line for the cluster, one for each group and one for each node. */
+    void print(PrintWriter out, Ansi ansi) {
+        long led = groups.stream().filter(group -> group.leaderNodeId() >= 0).count();
+        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  "
+                + answers().size() + " of " + nodes.size() + " nodes answer, "
+                + (leaderNodeId() < 0 ? "no leader" : "node " + leaderNodeId() + " leads") + ", " + led + " of "
+                + groups.size() + " groups led, " + shards + " shards, "
+                + String.format(Locale.ROOT, "%,d", points()) + " points, greatest lag " + greatestLag() + " entries"));
+        out.println();
+        out.printf(GROUPS, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
+        for (Group group : groups) {
+            print(out, ansi, group);
+        }
+        out.println();
+        out.printf(NODES, "node", "role", "leads", "lag", "points", "pid", "sync", "version", "data");
+        for (Node node : nodes) {
+            NodeStatus status = node.status();
+            if (status == null) {
+                out.println(ansi.string("@|red " + String.format(Locale.ROOT, "%5d", node.nodeId()) + "|@  ")
+                        + node.problem());
+            } else {
+                out.printf(
+                        Locale.ROOT,
+                        NODES,
+                        status.nodeId(),
+                        role(status),
+                        ledBy(status.nodeId()).size(),
+                        lagOf(status.nodeId()),
+                        status.points(),
+                        status.processId(),
+                        status.syncPolicy(),
+                        status.version(),
+                        status.dataDirectory());
+            }
+        }
+        out.flush();
+    }
+
+    private static void print(PrintWriter out, Ansi ansi, Group group) {
+        String health = group.isWhole() ? "green" : group.isLed() ? "yellow" : "red";
+        String replicas = group.members().stream()
+                .map(member ->
+                        member + (group.replicas().stream().anyMatch(status -> status.nodeId() == member) ? "" : "?"))
+                .collect(Collectors.joining(" "));
+        String line = String.format(
+                Locale.ROOT,
+                GROUPS,
+                group.groupId(),
+                group.leaderNodeId() < 0 ? "none" : Integer.toString(group.leaderNodeId()),
+                group.term(),
+                group.groupId() == METADATA ? "-" : Integer.toString(group.shards()),
+                group.groupId() == METADATA ? "-" : Long.toString(group.points()),
+                group.commitIndex(),
+                group.greatestLag(),
+                health,
+                replicas);
+        out.print(health.equals("green") ? line : ansi.string("@|" + health + " " + line.stripTrailing() + "|@\n"));
+    }
+
+    private static String role(NodeStatus status) {
+        if (status.isLeader()) {
+            return "leader";
+        }
+        return status.leaderNodeId() < 0 ? "seeking" : "follower";
+    }
+
+    /** Writes the same for scripts. */
+    void write(JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("health", health());
+        json.writeNumberProperty("leader", leaderNodeId());
+        json.writeNumberProperty("shards", shards);
+        json.writeNumberProperty("points", points());
+        json.writeNumberProperty("greatestLag", greatestLag());
+        json.writeArrayPropertyStart("groups");
+        groups.forEach(group -> write(json, group));
+        json.writeEndArray();
+        json.writeArrayPropertyStart("nodes");
+        for (Node node : nodes) {
+            json.writeStartObject();
+            json.writeNumberProperty("node", node.nodeId());
+            NodeStatus status = node.status();
+            if (status == null) {
+                json.writeStringProperty("problem", node.problem());
+            } else {
+                write(json, status);
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Group group) {
+        json.writeStartObject();
+        json.writeNumberProperty("group", group.groupId());
+        json.writeNumberProperty("leader", group.leaderNodeId());
+        json.writeNumberProperty("term", group.term());
+        json.writeNumberProperty("shards", group.shards());
+        json.writeNumberProperty("points", group.points());
+        json.writeNumberProperty("commitIndex", group.commitIndex());
+        json.writeNumberProperty("greatestLag", group.greatestLag());
+        json.writeArrayPropertyStart("replicas");
+        for (NodeStatus replica : group.replicas()) {
+            json.writeStartObject();
+            json.writeNumberProperty("node", replica.nodeId());
+            json.writeNumberProperty("appliedIndex", replica.appliedIndex());
+            json.writeNumberProperty("durableIndex", replica.durableIndex());
+            json.writeNumberProperty("lag", group.lag(replica));
+            json.writeStringProperty("stateHash", String.format(Locale.ROOT, "%016x", replica.stateHash()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private void write(JsonGenerator json, NodeStatus status) {
+        json.writeStringProperty("role", role(status));
+        json.writeArrayPropertyStart("leads");
+        ledBy(status.nodeId()).forEach(json::writeNumber);
+        json.writeEndArray();
+        json.writeNumberProperty("term", status.term());
+        json.writeNumberProperty("appliedIndex", status.appliedIndex());
+        json.writeNumberProperty("lag", lagOf(status.nodeId()));
+        json.writeNumberProperty("commitIndex", status.commitIndex());
+        json.writeNumberProperty("durableIndex", status.durableIndex());
+        json.writeNumberProperty("points", status.points());
+        json.writeStringProperty("stateHash", String.format(Locale.ROOT, "%016x", status.stateHash()));
+        json.writeNumberProperty("pid", status.processId());
+        json.writeStringProperty("sync", status.syncPolicy());
+        json.writeStringProperty("data", status.dataDirectory());
+        json.writeStringProperty("version", status.version());
+    }
+}

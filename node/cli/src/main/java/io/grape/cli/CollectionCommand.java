@@ -1,0 +1,224 @@
+package io.grape.cli;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.CountResult;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.sbe.Metric;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code grape collection}: makes, lists, shows and drops collections. */
+@Command(
+        name = "collection",
+        mixinStandardHelpOptions = true,
+        subcommands = {ScrollCommand.class, ChangesCommand.class},
+        description = "Makes, lists, shows, counts, reads, renames and drops collections.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape collection create words --dimension 100 --metric cosine",
+            "  grape collection list --json",
+            "  grape collection drop words --yes"
+        })
+final class CollectionCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "Name what to do: create, list, describe, count, scroll, changes, rename or drop");
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Makes a collection; the same again is a success.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection create words --dimension 100 --metric cosine")
+    int create(
+            @Parameters(paramLabel = "NAME", description = "1 to 128 of a-z, 0-9, _ and -") String name,
+            @Option(names = "--dimension", required = true, description = "Components of a vector") int dimension,
+            @Option(names = "--metric", required = true, description = "dot, cosine or euclidean") MetricName metric,
+            @Mixin ClientOptions options,
+            @Mixin OutputOptions output) {
+        return show(options, output, client -> List.of(client.createCollection(name, dimension, metric.metric)), false);
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Lists the collections.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection list --json")
+    int list(@Mixin ClientOptions options, @Mixin OutputOptions output) {
+        return show(options, output, client -> client.listCollections(), true);
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Shows one collection.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection describe words")
+    int describe(
+            @Parameters(paramLabel = "NAME", description = "The collection") String name,
+            @Mixin ClientOptions options,
+            @Mixin OutputOptions output) {
+        return show(options, output, client -> List.of(client.collection(name)), false);
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Counts the live points.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection count words --consistency local")
+    int count(
+            @Parameters(paramLabel = "NAME", description = "The collection") String name,
+            @Option(
+                            names = "--consistency",
+                            defaultValue = "linearizable",
+                            converter = ConsistencyConverter.class,
+                            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+                    Consistency consistency,
+            @Mixin ClientOptions options,
+            @Mixin OutputOptions output) {
+        return with(options, client -> count(client, name, consistency, output));
+    }
+
+    private void count(GrapeClient client, String name, Consistency consistency, OutputOptions output) {
+        CountResult counted = client.on(client.collection(name)).count(consistency);
+        PrintWriter out = spec.commandLine().getOut();
+        if (!output.isJson()) {
+            out.println(counted.points());
+            return;
+        }
+        OutputOptions.print(out, json -> {
+            json.writeStartObject();
+            json.writeNumberProperty("points", counted.points());
+            json.writeArrayPropertyStart("positions");
+            counted.positions().forEach(position -> {
+                json.writeStartObject();
+                json.writeNumberProperty("group", position.groupId());
+                json.writeNumberProperty("index", position.index());
+                json.writeEndObject();
+            });
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Gives a collection another name; its points stay.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection rename words vocabulary")
+    int rename(
+            @Parameters(paramLabel = "NAME", description = "The collection") String name,
+            @Parameters(paramLabel = "NEW", description = "1 to 128 of a-z, 0-9, _ and -") String newName,
+            @Mixin ClientOptions options,
+            @Mixin OutputOptions output) {
+        return show(
+                options,
+                output,
+                client -> List.of(client.on(client.collection(name)).rename(newName)),
+                false);
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Drops a collection and all its points.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection drop words --yes")
+    int drop(
+            @Parameters(paramLabel = "NAME", description = "The collection") String name,
+            @Option(names = "--yes", required = true, description = "It is meant: nothing brings the points back")
+                    boolean isMeant,
+            @Mixin ClientOptions options) {
+        if (!isMeant) {
+            throw new ParameterException(spec.commandLine(), "--yes says that it is meant");
+        }
+        int done = with(options, client -> client.dropCollection(name));
+        spec.commandLine().getOut().println("dropped " + name);
+        return done;
+    }
+
+    /** Metrics as people type them. */
+    enum MetricName {
+        DOT(Metric.DOT),
+        COSINE(Metric.COSINE),
+        EUCLIDEAN(Metric.EUCLIDEAN);
+
+        private final Metric metric;
+
+        MetricName(Metric metric) {
+            this.metric = metric;
+        }
+    }
+
+    /** Asks the cluster, and shows the collections that it answers with. */
+    private int show(
+            ClientOptions options,
+            OutputOptions output,
+            Function<GrapeClient, List<CollectionInfo>> asked,
+            boolean isList) {
+        return with(options, client -> show(output, asked.apply(client), isList));
+    }
+
+    /** Connects for one task. */
+    private static int with(ClientOptions options, Consumer<GrapeClient> task) {
+        try (GrapeClient client = options.connect()) {
+            task.accept(client);
+        }
+        return ExitCode.OK;
+    }
+
+    private void show(OutputOptions output, List<CollectionInfo> collections, boolean isList) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (output.isJson()) {
+            OutputOptions.print(out, json -> write(json, collections, isList));
+        } else {
+            collections.forEach(collection -> out.println(line(collection)));
+            out.flush();
+        }
+    }
+
+    static void write(JsonGenerator json, List<CollectionInfo> collections, boolean isList) {
+        if (isList) {
+            json.writeStartArray();
+        }
+        for (CollectionInfo collection : collections) {
+            json.writeStartObject();
+            json.writeStringProperty("name", collection.name());
+            json.writeNumberProperty("dimension", collection.dimension());
+            json.writeStringProperty("metric", collection.metric().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty(
+                    "elementType", collection.elementType().name().toLowerCase(Locale.ROOT));
+            json.writeNumberProperty("points", collection.points());
+            json.writeEndObject();
+        }
+        if (isList) {
+            json.writeEndArray();
+        }
+    }
+
+    static String line(CollectionInfo collection) {
+        return String.format(
+                Locale.ROOT,
+                "%-24s dimension %4d  %-9s %-7s  %,d points",
+                collection.name(),
+                collection.dimension(),
+                collection.metric(),
+                collection.elementType(),
+                collection.points());
+    }
+}

@@ -1,0 +1,127 @@
+package io.grape.cli;
+
+import io.grape.client.Rebalance;
+import io.grape.client.Rebalance.Move;
+import io.grape.shards.rebalance.MoveState;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Locale;
+import tools.jackson.core.JsonGenerator;
+
+/** A plan on the screen or as JSON. Stateless. */
+final class RebalanceReport {
+    private static final int BAR = 30;
+    private static final int MOST_LINES = 20;
+    private static final double MIB = 1 << 20;
+
+    private RebalanceReport() {}
+
+    /** Prints a plan that is not being carried out. */
+    static void plan(PrintWriter out, Rebalance plan) {
+        out.print(plan.text());
+        if (plan.moves().isEmpty()) {
+            out.println("nothing is to be moved");
+        }
+        plan.moves().stream().limit(MOST_LINES).forEach(move -> out.println(line(move)));
+        more(out, plan);
+    }
+
+    private static void more(PrintWriter out, Rebalance plan) {
+        if (plan.moves().size() > MOST_LINES) {
+            out.printf(
+                    Locale.ROOT, "... and %d more; see --json%n", plan.moves().size() - MOST_LINES);
+        }
+    }
+
+    private static String line(Move move) {
+        return String.format(
+                Locale.ROOT,
+                "shard %5d  group %3d -> %3d  %-6s %9.1f MiB",
+                move.shard(),
+                move.from(),
+                move.to(),
+                move.reason().name().toLowerCase(Locale.ROOT),
+                (double) move.bytes() / MIB);
+    }
+
+    /** Prints how a plan is doing. */
+    static void status(PrintWriter out, Rebalance run) {
+        String mode = run.isAutomatic() ? "automatic" : "by hand";
+        if (run.runId() == 0) {
+            out.printf("rebalancing (%s): nothing was ever planned%s%n", mode, run.isPaused() ? "; paused" : "");
+            return;
+        }
+        int done = run.count(MoveState.DONE);
+        int givenUp = run.count(MoveState.GIVEN_UP);
+        out.printf(
+                Locale.ROOT,
+                "rebalancing (%s): run %d %s%s%n",
+                mode,
+                run.runId(),
+                run.isRunning() ? "goes on" : "has ended",
+                run.isPaused() ? ", paused" : "");
+        out.printf(
+                Locale.ROOT,
+                "%s %d of %d shards, %.1f of %.1f MiB, %d moving (%d at a time), %d given up%s%n",
+                bar(done + givenUp, run.moves().size()),
+                done,
+                run.moves().size(),
+                (double) run.bytesDone() / MIB,
+                (double) run.bytes() / MIB,
+                run.count(MoveState.MOVES),
+                run.atATime(),
+                givenUp,
+                run.etaMs() < 0 ? "" : ", about " + text(Duration.ofMillis(run.etaMs())) + " left");
+        if (run.underReplicated() > 0) {
+            out.printf(Locale.ROOT, "%d groups lack a replica: no shard begins to move%n", run.underReplicated());
+        }
+        run.moves().stream()
+                .filter(move -> move.state() == MoveState.MOVES)
+                .limit(MOST_LINES)
+                .forEach(move -> out.printf("  %s %s%n", bar(move.bytesDone(), move.bytes()), line(move)));
+    }
+
+    static String bar(long done, long all) {
+        int filled = all <= 0 ? 0 : Math.clamp(done * BAR / all, 0, BAR);
+        int percent = all <= 0 ? 0 : Math.clamp(done * 100 / all, 0, 100);
+        return String.format(Locale.ROOT, "[%s%s] %3d %%", "#".repeat(filled), ".".repeat(BAR - filled), percent);
+    }
+
+    static String text(Duration left) {
+        long seconds = left.toSeconds();
+        return seconds >= 3600
+                ? String.format(Locale.ROOT, "%d h %02d min", seconds / 3600, seconds / 60 % 60)
+                : seconds >= 60
+                        ? String.format(Locale.ROOT, "%d min %02d s", seconds / 60, seconds % 60)
+                        : seconds + " s";
+    }
+
+    /** Writes the plan as an object. */
+    static void write(JsonGenerator json, Rebalance run) {
+        json.writeStartObject();
+        json.writeNumberProperty("run", run.runId());
+        json.writeBooleanProperty("running", run.isRunning());
+        json.writeBooleanProperty("paused", run.isPaused());
+        json.writeBooleanProperty("automatic", run.isAutomatic());
+        json.writeNumberProperty("underReplicatedGroups", run.underReplicated());
+        json.writeNumberProperty("atATime", run.atATime());
+        json.writeNumberProperty("etaMs", run.etaMs());
+        json.writeNumberProperty("bytes", run.bytes());
+        json.writeNumberProperty("bytesDone", run.bytesDone());
+        json.writeStringProperty("explanation", run.text());
+        json.writeArrayPropertyStart("moves");
+        for (Move move : run.moves()) {
+            json.writeStartObject();
+            json.writeNumberProperty("shard", move.shard());
+            json.writeNumberProperty("from", move.from());
+            json.writeNumberProperty("to", move.to());
+            json.writeStringProperty("reason", move.reason().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("state", move.state().name().toLowerCase(Locale.ROOT));
+            json.writeNumberProperty("bytes", move.bytes());
+            json.writeNumberProperty("bytesDone", move.bytesDone());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+}

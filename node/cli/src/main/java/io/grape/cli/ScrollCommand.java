@@ -1,0 +1,101 @@
+package io.grape.cli;
+
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointIds;
+import io.grape.client.StoredPoint;
+import java.io.PrintWriter;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code grape collection scroll}: all points, or the first of them, in each group by ascending id. */
+@Command(
+        name = "scroll",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Prints the points of a collection, one a line: in each group by ascending id, and as of one moment.",
+            "With --json each line is an object, so that the points can be read by another program as they come."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape collection scroll words --limit 20",
+            "  grape collection scroll words --vectors --json > words.jsonl"
+        })
+final class ScrollCommand implements Callable<Integer> {
+    private static final int PAGE = 100;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Parameters(paramLabel = "NAME", description = "The collection")
+    private String name = "";
+
+    @Option(names = "--limit", paramLabel = "POINTS", description = "Print so many at most. Default: all")
+    private long limit = Long.MAX_VALUE;
+
+    @Option(names = "--vectors", description = "Print the components too")
+    private boolean withVectors;
+
+    @Option(
+            names = "--consistency",
+            defaultValue = "linearizable",
+            converter = ConsistencyConverter.class,
+            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+    private Consistency consistency = Consistency.LINEARIZABLE;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        try (GrapeClient client = options.connect()) {
+            int page = Math.clamp(limit, 1, PAGE);
+            long left = limit;
+            for (StoredPoint point : client.on(client.collection(name)).scroll(page, true, consistency)) {
+                if (left-- <= 0) {
+                    break;
+                }
+                if (output.isJson()) {
+                    OutputOptions.print(out, json -> write(json, point));
+                } else {
+                    out.println(describe(point));
+                }
+            }
+        }
+        out.flush();
+        return ExitCode.OK;
+    }
+
+    private void write(JsonGenerator json, StoredPoint point) {
+        json.writeStartObject();
+        json.writeStringProperty("id", PointIds.text(point.idMost(), point.idLeast()));
+        json.writeNumberProperty("version", point.version());
+        json.writeStringProperty("payload", Payloads.text(point.payload()));
+        float[] vector = point.vector();
+        if (withVectors && vector != null) {
+            json.writeArrayPropertyStart("vector");
+            for (float component : vector) {
+                json.writeNumber(component);
+            }
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    private String describe(StoredPoint point) {
+        return PointIds.text(point.idMost(), point.idLeast()) + "  version " + point.version() + "  "
+                + Payloads.text(point.payload()) + (withVectors ? "  " + Arrays.toString(point.vector()) : "");
+    }
+}

@@ -1,0 +1,217 @@
+package io.grape.cli;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointIds;
+import io.grape.client.SearchHit;
+import io.grape.client.SearchOptions;
+import io.grape.client.SearchResult;
+import io.grape.client.StoredPoint;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code grape search}: the nearest points to a vector, or to a stored point. */
+@Command(
+        name = "search",
+        mixinStandardHelpOptions = true,
+        description = "Finds the nearest points.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape search --collection words --id 42 -k 5",
+            "  grape search --collection films --vector 1,0,0.1 --min-score 0.5 --json"
+        })
+final class SearchCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Option(
+            names = {"-c", "--collection"},
+            required = true,
+            description = "Where to search")
+    private String collectionName = "";
+
+    @ArgGroup(exclusive = true, multiplicity = "1")
+    private Query query = new Query();
+
+    @Option(names = "-k", defaultValue = "10", description = "How many. Default: ${DEFAULT-VALUE}")
+    private int k;
+
+    @Option(
+            names = "--consistency",
+            defaultValue = "linearizable",
+            converter = ConsistencyConverter.class,
+            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+    private Consistency consistency = Consistency.LINEARIZABLE;
+
+    @Option(
+            names = "--ef",
+            defaultValue = "0",
+            description =
+                    "Candidates kept while searching a graph: more is slower and finds more. Default: the node's choice")
+    private int ef;
+
+    @Option(names = "--exact", description = "Compare every point, graph or not")
+    private boolean exact;
+
+    @Option(
+            names = "--min-score",
+            paramLabel = "S",
+            description = "Worst score to return; of a euclidean collection the largest distance")
+    private @Nullable Float minScore;
+
+    @ArgGroup(exclusive = true)
+    private Filter filter = new Filter();
+
+    /** Which points may be found: at most one of the two. */
+    static final class Filter {
+        @Option(
+                names = "--filter-ids",
+                split = ",",
+                paramLabel = "ID",
+                converter = PointIdConverter.class,
+                description = "Find these points only")
+        private UUID @Nullable [] allowed;
+
+        @Option(
+                names = "--deny-ids",
+                split = ",",
+                paramLabel = "ID",
+                converter = PointIdConverter.class,
+                description = "Do not find these points")
+        private UUID @Nullable [] denied;
+    }
+
+    /** What is near to what: exactly one of the two. */
+    static final class Query {
+        @Option(names = "--vector", split = ",", paramLabel = "X", description = "The components")
+        private float @Nullable [] vector;
+
+        @Option(
+                names = "--id",
+                converter = PointIdConverter.class,
+                description = "A stored point, whose vector is used: a number or a UUID")
+        private @Nullable UUID id;
+    }
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        try (GrapeClient client = options.connect()) {
+            CollectionInfo collection = client.collection(collectionName);
+            float[] vector = queryVector(client, collection);
+            if (vector == null) {
+                spec.commandLine().getErr().println("grape: " + collectionName + " holds no point " + text(query.id));
+                return ExitCode.CHECK_FAILED;
+            }
+            SearchResult result = client.search(collection, vector, k, consistency, searchOptions());
+            UUID[] ids = result.hits().stream()
+                    .map(hit -> new UUID(hit.idMost(), hit.idLeast()))
+                    .toArray(UUID[]::new);
+            List<StoredPoint> points = ids.length == 0
+                    ? List.of()
+                    : client.on(collection)
+                            .get(PointIds.of(ids), true, consistency)
+                            .points();
+            if (output.isJson()) {
+                OutputOptions.print(out, json -> write(json, result, points));
+            } else {
+                print(out, result, points);
+            }
+        }
+        out.flush();
+        return ExitCode.OK;
+    }
+
+    private static void print(PrintWriter out, SearchResult result, List<StoredPoint> points) {
+        for (int i = 0; i < points.size(); i++) {
+            SearchHit hit = result.hits().get(i);
+            out.printf(
+                    Locale.ROOT,
+                    "%20s  %10.6f  %s%n",
+                    PointIds.text(hit.idMost(), hit.idLeast()),
+                    hit.score(),
+                    Payloads.text(points.get(i).payload()));
+        }
+        out.printf(
+                Locale.ROOT,
+                "%d hits, %s, %,d points compared one by one, at %s%n",
+                points.size(),
+                result.exact() ? "exact" : "approximate with ef " + result.ef(),
+                result.scanned(),
+                result.positions().stream()
+                        .map(each -> "group " + each.groupId() + " index " + each.index())
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private static void write(JsonGenerator json, SearchResult result, List<StoredPoint> points) {
+        json.writeStartObject();
+        json.writeBooleanProperty("exact", result.exact());
+        json.writeNumberProperty("scanned", result.scanned());
+        json.writeArrayPropertyStart("positions");
+        result.positions().forEach(position -> {
+            json.writeStartObject();
+            json.writeNumberProperty("group", position.groupId());
+            json.writeNumberProperty("index", position.index());
+            json.writeEndObject();
+        });
+        json.writeEndArray();
+        json.writeArrayPropertyStart("hits");
+        for (int i = 0; i < points.size(); i++) {
+            SearchHit hit = result.hits().get(i);
+            json.writeStartObject();
+            json.writeStringProperty("id", PointIds.text(hit.idMost(), hit.idLeast()));
+            json.writeNumberProperty("score", hit.score());
+            json.writeStringProperty("payload", Payloads.text(points.get(i).payload()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static String text(@Nullable UUID id) {
+        return id == null ? "" : PointIds.text(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+
+    private SearchOptions searchOptions() {
+        SearchOptions wanted = exact ? SearchOptions.EXACT : SearchOptions.DEFAULT;
+        wanted = wanted.withEf(ef);
+        if (minScore != null) {
+            wanted = wanted.withScoreLimit(minScore);
+        }
+        if (filter.allowed != null) {
+            return wanted.allowing(PointIds.of(filter.allowed));
+        }
+        return filter.denied == null ? wanted : wanted.denying(PointIds.of(filter.denied));
+    }
+
+    private float @Nullable [] queryVector(GrapeClient client, CollectionInfo collection) {
+        if (query.vector != null || query.id == null) {
+            return query.vector;
+        }
+        return client.on(collection)
+                .get(PointIds.of(query.id), true, consistency)
+                .points()
+                .getFirst()
+                .vector();
+    }
+}

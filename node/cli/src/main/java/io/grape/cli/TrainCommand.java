@@ -1,0 +1,184 @@
+package io.grape.cli;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.transport.FreePorts;
+import io.grape.vectors.VectorsWarmup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.IoUtil;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code grape train}: three nodes in one process go through what a node does in its first minutes: a start, writes that are replicated, searches,
+ * a fourth node that joins and leaves, its pages; then a start from a checkpoint. So the JVM can record which classes that takes ({@code
+ * -XX:AOTCacheOutput}). The launcher runs it after a build.
+ */
+@Command(name = "train", hidden = true, description = "Lets the JVM record what the start of a node needs.")
+final class TrainCommand implements Callable<Integer> {
+    private static final int NODES = 3;
+    private static final int DIMENSION = 100;
+
+    /** Enough for a graph in each group. */
+    private static final int POINTS = 7_500;
+
+    /** Fewer than there are nodes, so that some hear of a hand-off from others only. */
+    private static final int REPLICAS = 2;
+
+    private static final int SHARDS = 64;
+    private static final int BATCH = 100;
+    private static final int SEARCHES = 50;
+
+    private static final List<String> PAGES = List.of("/metrics", "/livez", "/shards", "/migrations");
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @Option(names = "--scratch", paramLabel = "DIR", description = "Where the nodes live for a while")
+    private @Nullable Path parent;
+
+    @Override
+    public Integer call() throws Exception {
+        VectorsWarmup.leaveKernelsOut();
+        Path data = parent == null
+                ? Files.createTempDirectory("grape-train")
+                : Files.createTempDirectory(parent, "grape-train");
+        try {
+            List<NodeConfig> configs = configure(data);
+            run(configs, true);
+            run(configs, false);
+        } finally {
+            IoUtil.delete(data.toFile(), false);
+        }
+        return ExitCode.OK;
+    }
+
+    /** The last one joins later. */
+    private static List<NodeConfig> configure(Path data) throws IOException {
+        List<Integer> ports = FreePorts.find(NODES + 1);
+        String members = IntStream.range(0, NODES)
+                .mapToObj(id -> "{ id: " + id + ", endpoint: 'localhost:" + ports.get(id) + "' }")
+                .collect(Collectors.joining(", "));
+        List<NodeConfig> configs = new ArrayList<>();
+        for (int id = 0; id <= NODES; id++) {
+            String joining = id < NODES
+                    ? ""
+                    : ", { id: " + id + ", endpoint: 'localhost:" + ports.get(id) + "', joining: true }";
+            Path file = data.resolve("node-" + id + ".yaml");
+            Files.writeString(
+                    file,
+                    "node: { id: " + id + " }\ncluster: { shards: " + SHARDS + ", replicas: " + REPLICAS
+                            + ", members: [ " + members + joining + " ] }\nhttp: { port: 0 }\ndata: { directory: '"
+                            + data.resolve("node-" + id) + "' }\n");
+            configs.add(NodeConfigFile.load(file, Map.of()));
+        }
+        return configs;
+    }
+
+    private static void run(List<NodeConfig> configs, boolean isFirst) throws IOException {
+        List<NodeConfig> first = configs.subList(0, NODES);
+        List<GrapeNode> nodes = new ArrayList<>();
+        try {
+            first.forEach(config -> nodes.add(GrapeNode.launch(config)));
+            try (GrapeClient client = GrapeClient.connect(ClientConfig.builder()
+                    .endpoints(first.stream().map(NodeConfig::endpoint).toList())
+                    .connectTimeout(PATIENCE)
+                    .requestTimeout(PATIENCE)
+                    .build())) {
+                use(client, isFirst);
+                if (isFirst) {
+                    growAndShrink(client, configs.getLast());
+                }
+            }
+        } finally {
+            nodes.forEach(GrapeNode::close);
+        }
+    }
+
+    private static void use(GrapeClient client, boolean isFirst) {
+        CollectionInfo collection =
+                isFirst ? client.createCollection("points", DIMENSION, Metric.EUCLIDEAN) : client.collection("points");
+        float[] vector = new float[DIMENSION];
+        for (int first = 0; isFirst && first < POINTS; first += BATCH) {
+            PointBatch batch = new PointBatch(DIMENSION);
+            for (int i = first; i < first + BATCH; i++) {
+                vector[i % DIMENSION] = i;
+                batch.add(i, vector);
+            }
+            client.upsert(collection, batch);
+        }
+        // Once all points are linked, a search asks the graph, as that of a large collection does.
+        Await.until(
+                "the graph",
+                PATIENCE,
+                () -> client.search(collection, vector, 10, Consistency.LOCAL).ef() > 0);
+        for (int i = 0; i < SEARCHES; i++) {
+            client.search(collection, vector, 10, i % 2 == 0 ? Consistency.LOCAL : Consistency.LINEARIZABLE);
+        }
+        client.upsert(collection, new PointBatch(DIMENSION).add(1, vector));
+    }
+
+    /** A node joins, gets replicas and a group with shards, and gives all of it back. */
+    private static void growAndShrink(GrapeClient client, NodeConfig joining) throws IOException {
+        client.admin().addNode(joining.nodeId(), joining.endpoint());
+        try (GrapeNode node = GrapeNode.launch(joining)) {
+            Await.until("a group for the new node", PATIENCE, () -> isSettledWith(client, NODES + 1));
+            client.shards().run();
+            Await.until(
+                    "shards to be spread",
+                    PATIENCE,
+                    () -> !client.shards().rebalance().isRunning());
+            readPages(node);
+            client.admin().drain(joining.nodeId());
+            Await.until(
+                    "the new node to be emptied",
+                    PATIENCE,
+                    () -> isSettledWith(client, NODES)
+                            && client.admin()
+                                    .placement()
+                                    .groupsOf(joining.nodeId())
+                                    .isEmpty()
+                            && !client.shards().rebalance().isRunning());
+            client.admin().removeNode(joining.nodeId());
+            Await.until(
+                    "it to leave", PATIENCE, () -> !client.admin().placement().hasNode(joining.nodeId()));
+        }
+    }
+
+    private static boolean isSettledWith(GrapeClient client, int groups) {
+        ReplicaPlacement placement = client.admin().placement();
+        long serving = placement.groups().stream()
+                .filter(group -> group.phase() == ReplicaPlacement.Phase.SERVING)
+                .count();
+        return serving == groups && placement.isSettled();
+    }
+
+    private static void readPages(GrapeNode node) throws IOException {
+        for (String page : PAGES) {
+            try (InputStream in = URI.create(node.httpUrl() + page).toURL().openStream()) {
+                in.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+}

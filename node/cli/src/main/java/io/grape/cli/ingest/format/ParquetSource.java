@@ -1,0 +1,249 @@
+package io.grape.cli.ingest.format;
+
+import dev.hardwood.HardwoodContext;
+import dev.hardwood.metadata.PhysicalType;
+import dev.hardwood.reader.ParquetFileReader;
+import dev.hardwood.reader.RowReader;
+import dev.hardwood.row.PqList;
+import dev.hardwood.schema.SchemaNode;
+import dev.hardwood.schema.SchemaNode.GroupNode;
+import dev.hardwood.schema.SchemaNode.PrimitiveNode;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a Parquet file, read by Hardwood: one column holds the vector as a list of numbers, or every column that is neither id nor payload
+ * is a component. Not compressed, or with gzip or Snappy, which is what most writers do unless told otherwise.
+ *
+ * <p>A row group is read and decoded a page at a time, by one thread of the library's. A damaged file may ask for more memory than there is; the
+ * allocation that fails for it leaves nothing behind, and is told as damage.
+ */
+final class ParquetSource implements RowSource {
+    private static final int THREADS = 1;
+    private static final Set<PhysicalType> NUMBERS =
+            EnumSet.of(PhysicalType.FLOAT, PhysicalType.DOUBLE, PhysicalType.INT32, PhysicalType.INT64);
+
+    /** What the library says where a decompressor is not on the class path, or a codec or encoding is unknown to it. */
+    private static final Set<Class<?>> NOT_KNOWN =
+            Set.of(UnsupportedOperationException.class, NoClassDefFoundError.class);
+
+    private final Path path;
+    private final ReadOptions options;
+    private final HardwoodContext context;
+    private final ParquetFileReader file;
+    private final long rows;
+    private final List<PrimitiveNode> components = new ArrayList<>();
+    private @Nullable GroupNode list;
+    private @Nullable PrimitiveNode id;
+    private @Nullable PrimitiveNode payload;
+    private RowReader reader;
+    private long row;
+
+    @SuppressWarnings("MustBeClosedChecker")
+    ParquetSource(Path path, ReadOptions options) throws IOException {
+        this.path = path;
+        this.options = options;
+        this.context = HardwoodContext.create(THREADS);
+        WindowedFile input = new WindowedFile(path);
+        try {
+            file = ParquetFileReader.open(input, context);
+        } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError unreadable) {
+            context.close();
+            input.close();
+            throw told(unreadable);
+        }
+        try {
+            rows = file.getFileMetaData().numRows();
+            if (rows < 0) {
+                throw refused(ErrorCode.DATA_CORRUPT, "claims to have " + rows + " rows");
+            }
+            columns(file.getFileSchema().getRootNode());
+            reader = file.rowReader();
+        } catch (RuntimeException | LinkageError | OutOfMemoryError unreadable) {
+            close();
+            throw told(unreadable);
+        }
+    }
+
+    private void columns(GroupNode root) {
+        String idColumn = Objects.requireNonNullElse(options.idColumn(), "id");
+        String payloadColumn = Objects.requireNonNullElse(options.payloadColumn(), "payload");
+        String vectorColumn = Objects.requireNonNullElse(options.vectorColumn(), "vector");
+        for (SchemaNode node : root.children()) {
+            if (node.name().equals(vectorColumn) && node instanceof GroupNode group && group.isList()) {
+                list = group;
+            } else if (node instanceof PrimitiveNode column && column.name().equals(idColumn)) {
+                id = column;
+            } else if (node instanceof PrimitiveNode column && column.name().equals(payloadColumn)) {
+                payload = column;
+            } else if (node instanceof PrimitiveNode column && NUMBERS.contains(column.type())) {
+                components.add(column);
+            }
+        }
+        require(options.idColumn(), id);
+        require(options.payloadColumn(), payload);
+        require(options.vectorColumn(), list);
+        if (list == null && components.isEmpty()) {
+            throw refused(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    "has no column '" + vectorColumn + "' that is a list of numbers, and no columns of numbers; it has "
+                            + root.children().stream().map(SchemaNode::name).toList());
+        }
+        if (list != null
+                && !(list.getListElement() instanceof PrimitiveNode element && NUMBERS.contains(element.type()))) {
+            throw refused(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED, "holds something else than numbers in '" + list.name() + "'");
+        }
+    }
+
+    private void require(@Nullable String asked, @Nullable SchemaNode found) {
+        if (asked != null && found == null) {
+            throw refused(ErrorCode.INVALID_CONFIGURATION, "has no column '" + asked + "' that can be read as asked");
+        }
+    }
+
+    @Override
+    public boolean next(InputRow into) throws IOException {
+        try {
+            if (!reader.hasNext()) {
+                if (row != rows) {
+                    throw refused(ErrorCode.DATA_CORRUPT, "ends after row " + row + " of " + rows);
+                }
+                return false;
+            }
+            reader.next();
+            into.begin(row++, 0, options.firstId());
+            readId(into);
+            if (list == null) {
+                readComponents(into);
+            } else {
+                readList(list, into);
+            }
+            into.payload(readPayload());
+            return true;
+        } catch (RuntimeException | LinkageError | OutOfMemoryError unreadable) {
+            throw told(unreadable);
+        }
+    }
+
+    private void readId(InputRow into) {
+        if (id == null) {
+            return;
+        }
+        into.expectId();
+        String name = id.name();
+        if (reader.isNull(name)) {
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + name + "'");
+            return;
+        }
+        switch (id.type()) {
+            case INT64 -> into.id(0, reader.getLong(name));
+            case INT32 -> into.id(0, Integer.toUnsignedLong(reader.getInt(name)));
+            default -> PointIds.read(String.valueOf(reader.getValue(name)), into);
+        }
+    }
+
+    private void readComponents(InputRow into) {
+        for (PrimitiveNode column : components) {
+            String name = column.name();
+            if (reader.isNull(name)) {
+                into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + name + "'");
+                return;
+            }
+            switch (column.type()) {
+                case FLOAT -> into.add(reader.getFloat(name));
+                case DOUBLE -> into.add((float) reader.getDouble(name));
+                case INT32 -> into.add(reader.getInt(name));
+                default -> into.add((float) reader.getLong(name));
+            }
+        }
+    }
+
+    private void readList(GroupNode column, InputRow into) {
+        if (reader.isNull(column.name())) {
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + column.name() + "'");
+            return;
+        }
+        PqList numbers = Objects.requireNonNull(reader.getList(column.name()));
+        int size = numbers.size();
+        for (int i = 0; i < size; i++) {
+            if (numbers.isNull(i)) {
+                into.reject(ErrorCode.MALFORMED_MESSAGE, "component " + i + " is null instead of a number");
+                return;
+            }
+            into.add(((Number) numbers.get(i)).floatValue());
+        }
+    }
+
+    private byte @Nullable [] readPayload() {
+        if (payload == null || reader.isNull(payload.name())) {
+            return null;
+        }
+        return switch (reader.getValue(payload.name())) {
+            case byte[] bytes -> bytes;
+            case Object value -> value.toString().getBytes(StandardCharsets.UTF_8);
+        };
+    }
+
+    @Override
+    public void skip(long count) throws IOException {
+        row += Math.min(count, rows - row);
+        reader.close();
+        try {
+            reader = file.buildRowReader().skip(row).build();
+        } catch (RuntimeException | LinkageError | OutOfMemoryError unreadable) {
+            throw told(unreadable);
+        }
+    }
+
+    @Override
+    public long rowCount() {
+        return rows;
+    }
+
+    @Override
+    public double fraction() {
+        return rows == 0 ? 1 : row / (double) rows;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (reader != null) {
+            reader.close();
+        }
+        file.close();
+        context.close();
+    }
+
+    private GrapeException refused(ErrorCode code, String text) {
+        return new GrapeException(code, path + ": " + text);
+    }
+
+    private GrapeException told(Throwable cause) {
+        if (cause instanceof GrapeException already) {
+            return already;
+        }
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (NOT_KNOWN.contains(each.getClass())) {
+                return new GrapeException(
+                        ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                        path + ": " + each.getMessage() + "; write it without compression, or with gzip or Snappy",
+                        cause);
+            }
+        }
+        return new GrapeException(
+                ErrorCode.DATA_CORRUPT,
+                path + ": cannot be read as Parquet, at row " + row + ": "
+                        + cause.getClass().getSimpleName() + ": " + cause.getMessage(),
+                cause);
+    }
+}

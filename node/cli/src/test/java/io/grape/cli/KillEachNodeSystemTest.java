@@ -1,0 +1,86 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.WriteStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three processes on loopback; each is killed in turn with SIGKILL, at moments drawn by a seed, while writes go on.
+ *
+ * <p>The moments are counted in acknowledged writes, so a run with the same seed kills at the same counts; what the
+ * machine does meanwhile is not under the seed. {@code -Dgrape.seed=N} repeats a run.
+ */
+class KillEachNodeSystemTest {
+    private static final int KILLS = 10;
+    private static final int WRITES_PER_SECOND = 500;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private final long seed = Long.getLong("grape.seed", 20_261_123L);
+    private final SplittableRandom random = new SplittableRandom(seed);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @DisplayName("everyAcknowledgedWriteIsThereAfterTenKills (N=3, RF=3, sync=force)")
+    void everyAcknowledgedWriteIsThereAfterTenKills() throws IOException {
+        try (KilledCluster cluster =
+                KilledCluster.start(directory, "kills", PATIENCE, REQUEST_TIMEOUT, "; seed " + seed)) {
+            BitSet acknowledged;
+            try (WriteStream stream = cluster.write(WRITES_PER_SECOND)) {
+                for (int kill = 0; kill < KILLS; kill++) {
+                    killAndRestart(cluster, stream, 1 + kill % KilledCluster.NODES);
+                }
+                cluster.awaitMoreWrites(stream, 100);
+                acknowledged = stream.stop();
+            }
+            assertThat(acknowledged.cardinality()).isGreaterThan(KILLS * 50);
+            cluster.readBackFromEachNode(acknowledged);
+
+            cluster.processes().kill(KilledCluster.NODES);
+            assertThat(status(cluster))
+                    .contains("2 of 3 nodes answer")
+                    .containsPattern(KilledCluster.NODES + " +TIMED_OUT: no answer within");
+
+            // All at once: now only the disks know.
+            for (int nodeId = 1; nodeId <= KilledCluster.NODES; nodeId++) {
+                cluster.processes().kill(nodeId);
+            }
+            cluster.processes().startAll();
+            cluster.watch().awaitLeader(PATIENCE);
+            cluster.readBackFromEachNode(acknowledged);
+        }
+    }
+
+    private static String status(KilledCluster cluster) {
+        StringWriter out = new StringWriter();
+        String endpoints = String.join(",", cluster.processes().endpoints());
+        GrapeCli.run(new PrintWriter(out, true), new PrintWriter(out, true), "status", "-e", endpoints);
+        return out.toString();
+    }
+
+    private void killAndRestart(KilledCluster cluster, WriteStream stream, int nodeId) throws IOException {
+        cluster.awaitMoreWrites(stream, random.nextInt(50, 400));
+        cluster.processes().kill(nodeId);
+        // The other two are a majority: writes must go on while the node is dead.
+        cluster.awaitMoreWrites(stream, random.nextInt(1, 300));
+        cluster.processes().start(nodeId);
+        // Every other time the next kill may come before this node has caught up.
+        if (random.nextBoolean()) {
+            cluster.await(
+                    "node " + nodeId + " back",
+                    () -> cluster.watch().status(nodeId).isPresent());
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.TestNode;
+import io.grape.store.config.NodeLimits;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ManyGroupsCommandTest {
+    private static final NodeLimits LIMITS =
+            new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 16, 256 << 10, 8L << 30, 32L << 30);
+
+    @Test
+    void aSearchAsksMoreGroupsThanAClientHasPlacesByDefault(@TempDir Path directory) {
+        TestNode here = new TestNode(directory, 128, 65, LIMITS);
+        try (GrapeNode _ = here.launchToLead();
+                GrapeClient client = here.connect()) {
+            client.upsert(
+                    client.createCollection("points", 1, Metric.DOT),
+                    new PointBatch(1).add(1, new float[] {1}).add(4711, new float[] {2}));
+            StringWriter printed = new StringWriter();
+            PrintWriter out = new PrintWriter(printed, true);
+
+            int exitCode = GrapeCli.run(
+                    out,
+                    out,
+                    "search",
+                    "--collection",
+                    "points",
+                    "--id",
+                    "1",
+                    "--timeout",
+                    "60",
+                    "-e",
+                    here.endpoint());
+
+            assertThat(printed.toString()).contains("4711");
+            assertThat(exitCode).isEqualTo(ExitCode.OK);
+        }
+    }
+}

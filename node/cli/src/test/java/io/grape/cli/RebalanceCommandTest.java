@@ -1,0 +1,143 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.Rebalance;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.TestNode;
+import io.grape.shards.ShardTable;
+import io.grape.shards.planner.MoveReason;
+import io.grape.shards.rebalance.MoveState;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans from the command line, against one node with two groups. */
+class RebalanceCommandTest {
+    private static final int SHARDS = 64;
+    private static final int MOVED = 6;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private final TestNode here;
+
+    RebalanceCommandTest(@TempDir Path directory) {
+        here = new TestNode(directory, SHARDS, 2);
+    }
+
+    private int run(String... args) {
+        out.getBuffer().setLength(0);
+        err.getBuffer().setLength(0);
+        return GrapeCli.run(new PrintWriter(out, true), new PrintWriter(err, true), args);
+    }
+
+    private String rebalance(String... more) {
+        String[] args = new String[more.length + 3];
+        args[0] = "rebalance";
+        System.arraycopy(more, 0, args, 1, more.length);
+        args[more.length + 1] = "-e";
+        args[more.length + 2] = here.endpoint();
+        assertThat(run(args)).as(err.toString()).isEqualTo(ExitCode.OK);
+        return out.toString();
+    }
+
+    private static int owned(ShardTable table, int groupId) {
+        int owned = 0;
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            owned += table.groupOf(shard) == groupId ? 1 : 0;
+        }
+        return owned;
+    }
+
+    @Test
+    void aPlanIsShownPausedCarriedOutAndRemembered() {
+        try (GrapeNode node = here.launchToLead();
+                GrapeClient client = here.connect()) {
+            assertThat(node.leaderNodeId()).isZero();
+            CollectionInfo points = client.createCollection("points", 2, Metric.DOT);
+            PointBatch batch = new PointBatch(2);
+            for (int id = 0; id < 500; id++) {
+                batch.add(id, new float[] {id, 1});
+            }
+            client.upsert(points, batch);
+            assertThat(rebalance("status")).contains("64 shards", "nothing was ever planned");
+            assertThat(rebalance("plan")).contains("nothing is to be moved", "no placement is below");
+            unbalance(client);
+            assertThat(rebalance("plan"))
+                    .contains("18.75 %", "count", "group   2 ->   1")
+                    .doesNotContain("nothing");
+            assertThat(rebalance("run", "--dry-run", "--json"))
+                    .contains("\"running\":false", "\"reason\":\"count\"", "\"state\":\"waits\"");
+
+            assertThat(rebalance("pause")).contains("paused");
+            assertThat(rebalance("run")).contains("run 1 begins");
+            Await.until(
+                    "the run",
+                    Duration.ofSeconds(30),
+                    () -> client.shards().rebalance().isRunning());
+            Rebalance paused = client.shards().rebalance();
+            assertThat(paused.isPaused()).isTrue();
+            assertThat(paused.count(MoveState.WAITS)).isEqualTo(MOVED);
+            assertThat(client.shards().run().runId()).isEqualTo(1);
+            assertThat(rebalance("status")).contains("run 1 goes on, paused", "[....", "0 of 6 shards");
+        }
+        // Both the plan and the pause are there after a restart.
+        try (GrapeNode node = here.launchToLead();
+                GrapeClient client = here.connect()) {
+            assertThat(node.leaderNodeId()).isZero();
+            assertThat(client.shards().rebalance().isPaused()).isTrue();
+            assertThat(rebalance("resume")).contains("run 1 goes on");
+            Await.until(
+                    "balance",
+                    Duration.ofSeconds(60),
+                    () -> owned(client.shards().table(), 1) == SHARDS / 2
+                            && !client.shards().rebalance().isRunning());
+            Rebalance ended = client.shards().rebalance();
+            assertThat(ended.count(MoveState.DONE)).isEqualTo(MOVED);
+            assertThat(ended.moves()).extracting(Rebalance.Move::reason).containsOnly(MoveReason.COUNT);
+            assertThat(ended.isAutomatic()).isFalse();
+            assertThat(rebalance("status")).contains("run 1 has ended", "6 of 6 shards", "##] 100 %");
+            assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
+            assertThat(client.on(client.collection("points"))
+                            .count(Consistency.LINEARIZABLE)
+                            .points())
+                    .isEqualTo(500);
+            assertThat(client.shards().run().moves()).isEmpty();
+        }
+    }
+
+    private static void unbalance(GrapeClient client) {
+        List<Integer> ofOne = IntStream.range(0, SHARDS)
+                .filter(shard -> client.shards().table().groupOf(shard) == 1)
+                .limit(MOVED)
+                .boxed()
+                .toList();
+        ofOne.forEach(shard -> client.shards().move(shard, 2));
+        Await.until(
+                "shards move",
+                Duration.ofSeconds(60),
+                () -> owned(client.shards().table(), 2) == SHARDS / 2 + MOVED);
+    }
+
+    @Test
+    void barsAndTimesAreReadable() {
+        assertThat(RebalanceReport.bar(0, 0)).isEqualTo("[" + ".".repeat(30) + "]   0 %");
+        assertThat(RebalanceReport.bar(1, 2)).isEqualTo("[" + "#".repeat(15) + ".".repeat(15) + "]  50 %");
+        assertThat(RebalanceReport.bar(3, 2)).endsWith("] 100 %");
+        assertThat(RebalanceReport.text(Duration.ofSeconds(9))).isEqualTo("9 s");
+        assertThat(RebalanceReport.text(Duration.ofSeconds(69))).isEqualTo("1 min 09 s");
+        assertThat(RebalanceReport.text(Duration.ofSeconds(7300))).isEqualTo("2 h 01 min");
+    }
+}

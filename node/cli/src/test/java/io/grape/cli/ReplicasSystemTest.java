@@ -1,0 +1,364 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.NodeStatus;
+import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
+import io.grape.cluster.MemberConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.PlacementSettings;
+import io.grape.server.TestPorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas and groups follow the nodes that join, are emptied, leave and go down, while a client writes. */
+class ReplicasSystemTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final int POINTS = 300;
+
+    @TempDir
+    private Path directory;
+
+    private final List<MemberConfig> members = new ArrayList<>();
+    private final Map<Integer, GrapeNode> running = new TreeMap<>();
+    private GroupSettings groups = GroupSettings.defaults();
+
+    @AfterEach
+    void closeAll() {
+        running.values().forEach(GrapeNode::close);
+    }
+
+    private void launch(int nodeId) {
+        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        MemberConfig self = members.get(nodeId);
+        List<MemberConfig> known = new ArrayList<>(
+                members.stream().filter(member -> !member.joining()).toList());
+        if (self.joining()) {
+            known.add(self);
+        }
+        running.put(
+                nodeId,
+                GrapeNode.launch(new NodeConfig(
+                        nodeId,
+                        known,
+                        usual.dataDirectory(),
+                        usual.syncPolicy(),
+                        usual.timing(),
+                        usual.journal(),
+                        usual.aeron(),
+                        usual.limits(),
+                        groups,
+                        usual.index(),
+                        usual.operation())));
+    }
+
+    private void stop(int nodeId) {
+        GrapeNode node = running.remove(nodeId);
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    private void add(int nodeId) {
+        run("node", "add", Integer.toString(nodeId), members.get(nodeId).endpoint());
+        launch(nodeId);
+    }
+
+    private String run(String... arguments) {
+        return run(ExitCode.OK, arguments);
+    }
+
+    private String run(int expected, String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.add("--endpoints");
+        all.add(members.getFirst().endpoint());
+        all.add("--timeout");
+        all.add("60");
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out, true);
+        assertThat(GrapeCli.run(writer, writer, all.toArray(String[]::new)))
+                .as(out.toString())
+                .isEqualTo(expected);
+        return out.toString();
+    }
+
+    private GrapeClient connect() {
+        return GrapeClient.connect(ClientConfig.builder()
+                .endpoints(running.keySet().stream()
+                        .map(node -> members.get(node).endpoint())
+                        .toList())
+                .requestTimeout(Duration.ofSeconds(60))
+                .build());
+    }
+
+    private static void await(GrapeClient client, String what, Predicate<ReplicaPlacement> until) {
+        Await.until(what, PATIENCE, () -> {
+            try {
+                return until.test(client.admin().placement());
+            } catch (GrapeException notNow) {
+                return false;
+            }
+        });
+    }
+
+    private static boolean standOn(ReplicaPlacement placement, int groups, int nodes) {
+        return placement.isSettled()
+                && placement.groups().stream()
+                                .filter(group -> group.phase() == ReplicaPlacement.Phase.SERVING
+                                        && group.replicas().size() == nodes)
+                                .count()
+                        == groups;
+    }
+
+    @Test
+    void oneNodeGrowsToThreeAndToFiveAndShrinksAgainUnderAWriter() throws InterruptedException {
+        for (int node = 0; node < 5; node++) {
+            members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
+        }
+        launch(0);
+        long[] acknowledged = new long[POINTS];
+        AtomicBoolean stop = new AtomicBoolean();
+        try (GrapeClient client = connect()) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            Thread writer = new Thread(() -> write(points, acknowledged, stop));
+            writer.start();
+            try {
+                add(1);
+                add(2);
+                await(client, "three groups on three nodes", placement -> standOn(placement, 3, 3));
+                add(3);
+                add(4);
+                await(client, "five groups on five nodes", placement -> standOn(placement, 5, 5));
+                String listed = run("node", "list");
+                assertThat(listed)
+                        .contains("group 0, the metadata: on 0, 1, 2, 3, 4")
+                        .contains("group 5 of node 4: serving, 0 shards, on 0, 1, 2, 3, 4");
+                assertThat(run(ExitCode.REFUSED, "node", "remove", "4"))
+                        .contains("NODE_NOT_EMPTY", "./grape node drain 4");
+                // Its own group owns no shard: it may be parked before the first look, and is not counted then.
+                assertThat(run("node", "drain", "4"))
+                        .containsPattern("\\] ([45]) of \\1 moved")
+                        .contains("node 4 holds no replica: grape node remove 4");
+                run("node", "remove", "4");
+                Await.until(
+                        "node 4 to have left",
+                        PATIENCE,
+                        () -> !client.memberIds().contains(4));
+                stop(4);
+                stop(3);
+                assertThat(run("node", "replace", "3", "2")).contains("node 2 has taken the place of node 3");
+                await(client, "three nodes", placement -> placement.nodes().size() == 3 && placement.isSettled());
+            } finally {
+                stop.set(true);
+                writer.join();
+            }
+            readBack(client, points, acknowledged);
+        }
+        restart();
+        try (GrapeClient client = connect()) {
+            readBack(client, client.collection("points"), acknowledged);
+        }
+    }
+
+    private void restart() {
+        List<Integer> nodes = List.copyOf(running.keySet());
+        nodes.forEach(this::stop);
+        nodes.forEach(this::launch);
+    }
+
+    @Test
+    void aReplicaMovesByHandAndANodeThatIsDownIsReplaced() throws InterruptedException {
+        groups = new GroupSettings(16, 2, new PlacementSettings(3, 9, 0, Map.of()));
+        for (int node = 0; node < 5; node++) {
+            members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 2));
+        }
+        for (int node = 0; node < 3; node++) {
+            launch(node);
+        }
+        long[] acknowledged = new long[POINTS];
+        AtomicBoolean stop = new AtomicBoolean();
+        try (GrapeClient client = connect()) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            Thread writer = new Thread(() -> write(points, acknowledged, stop));
+            writer.start();
+            try {
+                add(3);
+                await(
+                        client,
+                        "a share for node 3",
+                        placement ->
+                                placement.isSettled() && !placement.groupsOf(3).isEmpty());
+                moveByHand(client);
+                stop(2);
+                add(4);
+                assertThat(run("node", "replace", "2", "4")).contains("node 4 has taken the place of node 2");
+                ReplicaPlacement placed = client.admin().placement();
+                assertThat(placed.groups()).allMatch(group -> group.replicas().size() == 3);
+                assertThat(placed.groupsOf(2)).isEmpty();
+                assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9")).contains("no node of the cluster");
+                assertThat(run(ExitCode.CONFIGURATION, "node", "move-replica", "7", "0", "1"))
+                        .contains("no group 7");
+                run("node", "drain", "4", "--no-wait");
+                run("node", "drain", "4", "--cancel");
+            } finally {
+                stop.set(true);
+                writer.join();
+            }
+            readBack(client, points, acknowledged);
+        }
+    }
+
+    @Test
+    void whatLiesOnANodeOfAGroupThatHasLeftItIsRemovedWhenItStartsAndTheGroupMayComeBack() throws IOException {
+        groups = new GroupSettings(16, 2, new PlacementSettings(3, 9, 0, Map.of()));
+        for (int node = 0; node < 4; node++) {
+            members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 2));
+        }
+        for (int node = 0; node < 3; node++) {
+            launch(node);
+        }
+        long[] acknowledged = new long[POINTS];
+        try (GrapeClient client = connect()) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            writeOnce(client, points, acknowledged);
+            add(3);
+            await(
+                    client,
+                    "a share for node 3",
+                    placement -> placement.isSettled() && !placement.groupsOf(3).isEmpty());
+            ReplicaPlacement.Group group = client.admin().placement().groups().getFirst();
+            int here = group.replicas().getLast().nodeId();
+            int there = List.of(0, 1, 2, 3).stream()
+                    .filter(node -> !group.names(node))
+                    .findFirst()
+                    .orElseThrow();
+            move(group, here, there);
+            Path left = directory.resolve("n" + here).resolve("collections").resolve("" + group.groupId());
+            assertThat(files(left)).as("while the node runs").isNotEmpty();
+            stop(here);
+            launch(here);
+            assertThat(files(left)).isEmpty();
+            await(client, "the node to be heard", ReplicaPlacement::isSettled);
+            move(group, there, here);
+            readBack(client, points, acknowledged);
+            assertThat(files(left)).isNotEmpty();
+            int other = group.replicas().getFirst().nodeId();
+            Await.until(
+                    "the same state on both nodes",
+                    PATIENCE,
+                    () -> status(client, here, group).appliedIndex()
+                                    == status(client, other, group).appliedIndex()
+                            && status(client, here, group).stateHash()
+                                    == status(client, other, group).stateHash());
+        }
+    }
+
+    private static NodeStatus status(GrapeClient client, int nodeId, ReplicaPlacement.Group group) {
+        return client.node(nodeId).statusAsync(group.groupId()).join();
+    }
+
+    private void move(ReplicaPlacement.Group group, int from, int to) {
+        run("node", "move-replica", Integer.toString(group.groupId()), Integer.toString(from), Integer.toString(to));
+    }
+
+    private static List<Path> files(Path below) throws IOException {
+        try (Stream<Path> all = Files.walk(below)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static void writeOnce(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+        PointBatch batch = new PointBatch(1);
+        for (int id = 0; id < POINTS; id++) {
+            batch.add(id, new float[] {id}, "1".getBytes(StandardCharsets.US_ASCII));
+            acknowledged[id] = 1;
+        }
+        upsert(client, points, batch);
+    }
+
+    /** Of a group that has no replica on one of the four nodes, to that node and back. */
+    private void moveByHand(GrapeClient client) {
+        ReplicaPlacement.Group group = client.admin().placement().groups().getFirst();
+        int to = List.of(0, 1, 2, 3).stream()
+                .filter(node -> !group.names(node))
+                .findFirst()
+                .orElseThrow();
+        int from = group.replicas().getFirst().nodeId();
+        String groupId = Integer.toString(group.groupId());
+        String there = run("node", "move-replica", groupId, Integer.toString(from), Integer.toString(to));
+        assertThat(there).contains("stands on node " + to + " instead of node " + from);
+        ReplicaPlacement.Group moved = client.admin().placement().groups().getFirst();
+        assertThat(moved.isPinned()).isTrue();
+        assertThat(moved.names(to)).isTrue();
+        assertThat(moved.names(from)).isFalse();
+        run("node", "move-replica", groupId, Integer.toString(to), Integer.toString(from));
+    }
+
+    /** Each round stores every point once more, with the round as its payload. */
+    private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop) {
+        try (GrapeClient client = connect()) {
+            for (long round = 1; !stop.get() || round == 1; round++) {
+                for (int from = 0; from < POINTS; from += 20) {
+                    PointBatch batch = new PointBatch(1);
+                    for (int id = from; id < from + 20; id++) {
+                        batch.add(id, new float[] {id}, Long.toString(round).getBytes(StandardCharsets.US_ASCII));
+                    }
+                    upsert(client, points, batch);
+                    for (int id = from; id < from + 20; id++) {
+                        acknowledged[id] = round;
+                    }
+                }
+            }
+        }
+    }
+
+    /** A batch that finds its owner changing is sent again: it stores the same once more. */
+    private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
+        Await.until("a batch", PATIENCE, () -> {
+            try {
+                client.upsert(points, batch);
+                return true;
+            } catch (GrapeException refused) {
+                return false;
+            }
+        });
+    }
+
+    private static void readBack(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+        long[] ids = LongStream.range(0, POINTS).toArray();
+        GetResult got = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        for (int id = 0; id < POINTS; id++) {
+            assertThat(got.points().get(id).isPresent()).as("point %d", id).isTrue();
+            assertThat(got.points().get(id).payload())
+                    .as("point %d", id)
+                    .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
+import io.grape.cluster.MemberConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.PlacementSettings;
+import io.grape.server.TestPorts;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shards follow the groups that come and go with their nodes, while a client writes: real nodes in one process. */
+class RetiringGroupsSystemTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final int POINTS = 200;
+    private static final int SHARDS = 16;
+
+    @TempDir
+    private Path directory;
+
+    private final List<MemberConfig> members = new ArrayList<>();
+    private final Map<Integer, GrapeNode> running = new TreeMap<>();
+    private PlacementSettings placement = PlacementSettings.defaults();
+
+    @AfterEach
+    void closeAll() {
+        running.values().forEach(GrapeNode::close);
+    }
+
+    private void launch(int nodeId) {
+        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        MemberConfig self = members.get(nodeId);
+        List<MemberConfig> known = new ArrayList<>(List.of(members.getFirst()));
+        if (self.joining()) {
+            known.add(self);
+        }
+        running.put(
+                nodeId,
+                GrapeNode.launch(new NodeConfig(
+                        nodeId,
+                        known,
+                        usual.dataDirectory(),
+                        usual.syncPolicy(),
+                        usual.timing(),
+                        usual.journal(),
+                        usual.aeron(),
+                        usual.limits(),
+                        new GroupSettings(SHARDS, GroupSettings.ONE_A_MEMBER, placement),
+                        usual.index(),
+                        usual.operation())));
+    }
+
+    private void add(int nodeId) {
+        run("node", "add", Integer.toString(nodeId), members.get(nodeId).endpoint());
+        launch(nodeId);
+    }
+
+    private String run(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--endpoints", members.getFirst().endpoint(), "--timeout", "60"));
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out, true);
+        assertThat(GrapeCli.run(writer, writer, all.toArray(String[]::new)))
+                .as(out.toString())
+                .isEqualTo(ExitCode.OK);
+        return out.toString();
+    }
+
+    private GrapeClient connect() {
+        return GrapeClient.connect(ClientConfig.builder()
+                .endpoint(members.getFirst().endpoint())
+                .requestTimeout(Duration.ofSeconds(60))
+                .build());
+    }
+
+    private static void await(GrapeClient client, String what, Predicate<ReplicaPlacement> until) {
+        Await.until(what, PATIENCE, () -> {
+            try {
+                return until.test(client.admin().placement());
+            } catch (GrapeException notNow) {
+                return false;
+            }
+        });
+    }
+
+    private static boolean isSpread(ReplicaPlacement placement, int groups) {
+        return placement.groups().size() == groups
+                && placement.groups().stream().allMatch(group -> group.shards() >= SHARDS / groups);
+    }
+
+    private static boolean serve(ReplicaPlacement placement, int groups) {
+        return placement.isSettled()
+                && placement.groups().size() == groups
+                && placement.groups().stream().allMatch(group -> group.phase() == ReplicaPlacement.Phase.SERVING);
+    }
+
+    @Test
+    void aGroupThatIsMadeGetsShardsAndOneThatRetiresHandsThemOnUnderAWriter() throws InterruptedException {
+        for (int node = 0; node < 3; node++) {
+            members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
+        }
+        launch(0);
+        long[] acknowledged = new long[POINTS];
+        AtomicBoolean stop = new AtomicBoolean();
+        try (GrapeClient client = connect()) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            Thread writer = new Thread(() -> write(points, acknowledged, stop));
+            writer.start();
+            try {
+                add(1);
+                add(2);
+                await(client, "three groups that serve", placed -> serve(placed, 3));
+                run("rebalance", "run");
+                await(client, "shards for the new groups", placed -> isSpread(placed, 3));
+                assertThatThrownBy(() -> client.admin().removeNode(2))
+                        .isInstanceOfSatisfying(
+                                GrapeException.class,
+                                refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NODE_NOT_EMPTY));
+                assertThat(run("node", "drain", "2")).contains("node 2 holds no replica");
+                ReplicaPlacement.Group retired =
+                        client.admin().placement().groups().getLast();
+                assertThat(retired.phase()).isEqualTo(ReplicaPlacement.Phase.PARKED);
+                assertThat(retired.shards()).isZero();
+                run("node", "remove", "2");
+            } finally {
+                stop.set(true);
+                writer.join();
+            }
+            running.remove(2).close();
+            readBack(client, points, acknowledged);
+        }
+    }
+
+    /** One replica of each group, so the groups share no node: views and rows of a hand-off travel between the leaders. */
+    @Test
+    void shardsMoveBetweenGroupsThatShareNoNodeAndBackUnderAWriter() throws InterruptedException {
+        placement = new PlacementSettings(1, 9, 0, Map.of());
+        for (int node = 0; node < 2; node++) {
+            members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
+        }
+        launch(0);
+        long[] acknowledged = new long[POINTS];
+        AtomicBoolean stop = new AtomicBoolean();
+        try (GrapeClient client = connect()) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            Thread writer = new Thread(() -> write(points, acknowledged, stop));
+            writer.start();
+            try {
+                add(1);
+                await(client, "two groups that serve", placed -> serve(placed, 2));
+                assertThat(client.admin().placement().groupsOf(1)).hasSize(1);
+                run("rebalance", "run");
+                await(client, "shards for the new group", placed -> isSpread(placed, 2));
+                readBackSome(client, points, acknowledged);
+                run("node", "drain", "1");
+                assertThat(client.admin().placement().groups().getLast().shards())
+                        .isZero();
+                run("node", "remove", "1");
+            } finally {
+                stop.set(true);
+                writer.join();
+            }
+            readBack(client, points, acknowledged);
+        }
+    }
+
+    /** While writes go on: a point is there, in this round or a later one. */
+    private static void readBackSome(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+        long[] before = acknowledged.clone();
+        long[] ids = LongStream.range(0, POINTS).toArray();
+        GetResult got = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        for (int id = 0; id < POINTS; id++) {
+            if (before[id] > 0) {
+                String payload = new String(got.points().get(id).payload(), StandardCharsets.US_ASCII);
+                assertThat(Long.parseLong(payload)).as("point %d", id).isGreaterThanOrEqualTo(before[id]);
+            }
+        }
+    }
+
+    /** Each round stores every point once more, with the round as its payload. */
+    private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop) {
+        try (GrapeClient client = connect()) {
+            for (long round = 1; !stop.get() || round == 1; round++) {
+                byte[] payload = Long.toString(round).getBytes(StandardCharsets.US_ASCII);
+                for (int from = 0; from < POINTS; from += 20) {
+                    PointBatch batch = new PointBatch(1);
+                    for (int id = from; id < from + 20; id++) {
+                        batch.add(id, new float[] {id}, payload);
+                    }
+                    upsert(client, points, batch);
+                    for (int id = from; id < from + 20; id++) {
+                        acknowledged[id] = round;
+                    }
+                }
+            }
+        }
+    }
+
+    /** A batch that finds its owner changing is sent again: it stores the same once more. */
+    private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
+        Await.until("a batch", PATIENCE, () -> {
+            try {
+                client.upsert(points, batch);
+                return true;
+            } catch (GrapeException refused) {
+                return false;
+            }
+        });
+    }
+
+    private static void readBack(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+        long[] ids = LongStream.range(0, POINTS).toArray();
+        GetResult got = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        for (int id = 0; id < POINTS; id++) {
+            assertThat(got.points().get(id).isPresent()).as("point %d", id).isTrue();
+            assertThat(got.points().get(id).payload())
+                    .as("point %d", id)
+                    .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+}

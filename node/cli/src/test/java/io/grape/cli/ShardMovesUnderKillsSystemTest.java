@@ -1,0 +1,77 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.WriteStream;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.shards.ShardTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three processes on loopback. Shards are handed from one group to another while writes go on, and whoever leads the source, the
+ * destination or group 0 is killed with SIGKILL in the middle.
+ */
+class ShardMovesUnderKillsSystemTest {
+    private static final int MOVED = 6;
+    private static final int WRITES_PER_SECOND = 300;
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @DisplayName("everyAcknowledgedWriteIsThereAfterTheLeadersOfMovesWereKilled (N=3, RF=3, sync=force)")
+    void everyAcknowledgedWriteIsThereAfterTheLeadersOfMovesWereKilled() throws IOException {
+        try (KilledCluster cluster = KilledCluster.start(directory, "moves", PATIENCE, REQUEST_TIMEOUT, "")) {
+            BitSet acknowledged;
+            try (WriteStream stream = cluster.write(WRITES_PER_SECOND)) {
+                cluster.awaitMoreWrites(stream, 100);
+                // Each group prefers the node of its number: source, destination, and whoever leads group 0.
+                moveAndKill(cluster, stream, 1, 2, 1);
+                moveAndKill(cluster, stream, 2, 3, 3);
+                cluster.await("a leader of group 0", () -> cluster.client().leaderNodeId() > 0);
+                moveAndKill(cluster, stream, 3, 1, cluster.client().leaderNodeId());
+                cluster.awaitMoreWrites(stream, 50);
+                acknowledged = stream.stop();
+            }
+            cluster.readBackFromEachNode(acknowledged);
+            assertThat(cluster.client()
+                            .on(cluster.collection())
+                            .count(Consistency.LINEARIZABLE)
+                            .points())
+                    .isGreaterThanOrEqualTo(acknowledged.cardinality());
+        }
+    }
+
+    private static void moveAndKill(KilledCluster cluster, WriteStream stream, int from, int to, int killed)
+            throws IOException {
+        GrapeClient client = cluster.client();
+        ShardTable table = client.shards().table();
+        List<Integer> moved = IntStream.range(0, table.shardCount())
+                .filter(shard -> table.groupOf(shard) == from)
+                .limit(MOVED)
+                .boxed()
+                .toList();
+        moved.forEach(shard -> client.shards().move(shard, to));
+        cluster.await(
+                "a first shard is there",
+                () -> moved.stream().anyMatch(shard -> client.shards().table().groupOf(shard) == to));
+        cluster.processes().kill(killed);
+        cluster.awaitMoreWrites(stream, 50);
+        cluster.processes().start(killed);
+        // Each move was answered when it was an entry of group 0: none is lost with a leader.
+        cluster.await(
+                "all shards are there",
+                () -> moved.stream().allMatch(shard -> client.shards().table().groupOf(shard) == to));
+    }
+}

@@ -1,0 +1,164 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.ClusterRecord;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.config.ConfigPrinter;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.server.security.ApiKey;
+import io.grape.server.security.KeyFile;
+import io.grape.server.security.Role;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Whatever stands in the files that people write, the configuration, the keys and the record of a local cluster: what they mean, or a
+ * refusal with a text. Never another failure, never without end. {@code -Dgrape.fuzz.factor=100} runs a hundred times as many.
+ */
+@Tag("fuzz")
+class TextFuzzTest {
+    private static final int TRIES = 400 * Integer.getInteger("grape.fuzz.factor", 1);
+    private static final Set<ErrorCode> ALLOWED = EnumSet.of(ErrorCode.INVALID_CONFIGURATION, ErrorCode.DATA_CORRUPT);
+    private static final List<String> NASTY = List.of(
+            "null",
+            "~",
+            "{}",
+            "[]",
+            "-1",
+            "0",
+            "99999999999999999999",
+            "1e400",
+            ".nan",
+            "0x",
+            "'",
+            "\"",
+            "\t",
+            "\u0000",
+            "\uD800",
+            "\uFEFF",
+            "&a [*a]",
+            "*b",
+            "!!java.lang.Runtime {}",
+            "!!binary x",
+            "---",
+            "...",
+            "? :",
+            "<<: {a: b}",
+            "[[[[[[[[[[[[[[[[[[[[",
+            "{a: {a: {a: {a: {a: ",
+            "localhost:99999",
+            "true",
+            "force",
+            "../../x");
+
+    @TempDir
+    private Path directory;
+
+    /** Reads a file; nothing but a refusal may come out of it. */
+    @FunctionalInterface
+    private interface Reader {
+        void read(Path file) throws IOException;
+    }
+
+    private static String damaged(String text, Random random) {
+        StringBuilder all = new StringBuilder(text);
+        int damages = 1 + random.nextInt(4);
+        for (int i = 0; i < damages; i++) {
+            int at = all.isEmpty() ? 0 : random.nextInt(all.length());
+            int end = Math.min(all.length(), at + random.nextInt(12));
+            switch (random.nextInt(4)) {
+                case 0 -> all.replace(at, end, NASTY.get(random.nextInt(NASTY.size())));
+                case 1 -> all.delete(at, end);
+                case 2 -> all.insert(at, all.substring(at, end));
+                default -> all.setLength(random.nextInt(all.length() + 1));
+            }
+        }
+        return all.toString();
+    }
+
+    private void fuzz(String whole, Reader reader) throws IOException {
+        Path file = directory.resolve("file");
+        for (long seed = 1; seed <= TRIES; seed++) {
+            Random random = new Random(seed);
+            byte[] bytes = damaged(whole, random).getBytes(StandardCharsets.UTF_8);
+            if (random.nextInt(8) == 0 && bytes.length > 0) {
+                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            }
+            Files.write(file, bytes);
+            try {
+                reader.read(file);
+            } catch (GrapeException refused) {
+                assertThat(ALLOWED)
+                        .as("seed %d: %s", seed, refused.getMessage())
+                        .contains(refused.code());
+                assertThat(refused.getMessage()).as("seed %d", seed).isNotBlank();
+            } catch (IOException fault) {
+                assertThat(fault).as("seed %d", seed).hasMessage(fault.getMessage());
+            } catch (RuntimeException | StackOverflowError defect) {
+                throw new AssertionError("seed " + seed + ": " + new String(bytes, StandardCharsets.UTF_8), defect);
+            }
+        }
+    }
+
+    @Test
+    void configurations() throws IOException {
+        String whole = ConfigPrinter.print(NodeConfig.single(directory, 9410));
+        assertThat(NodeConfigFile.parse(whole, directory)).isNotNull();
+        fuzz(whole, NodeConfigFile::load);
+    }
+
+    @Test
+    void environments() {
+        List<String> names =
+                List.of("GRAPE_RAFT_HEARTBEAT_MS", "GRAPE_CLUSTER_MEMBERS", "GRAPE_DATA_DIRECTORY", "GRAPE_X");
+        for (long seed = 1; seed <= TRIES; seed++) {
+            Random random = new Random(seed);
+            String name = names.get(random.nextInt(names.size()));
+            String value = damaged("100", random);
+            try {
+                NodeConfigFile.single(directory, 9410, Map.of(name, value));
+            } catch (GrapeException refused) {
+                assertThat(refused.code()).as("seed %d", seed).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+            }
+        }
+    }
+
+    @Test
+    void keys() throws IOException {
+        Path file = directory.resolve("keys.yaml");
+        KeyFile.write(
+                file,
+                List.of(
+                        ApiKey.make("one", Role.READ, new SecureRandom()).key(),
+                        ApiKey.make("two", Role.ADMIN, new SecureRandom()).key()));
+        fuzz(Files.readString(file), KeyFile::read);
+    }
+
+    @Test
+    void recordsOfLocalClusters() throws IOException {
+        Path cluster = Files.createDirectory(directory.resolve("cluster"));
+        new ClusterRecord(List.of(
+                        new ClusterRecord.Member(1, 4711, 99, "127.0.0.1:9001"),
+                        new ClusterRecord.Member(2, 4712, 99, "127.0.0.1:9002")))
+                .write(cluster);
+        Path record = cluster.resolve("cluster.yaml");
+        fuzz(Files.readString(record), damaged -> {
+            Files.copy(damaged, record, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+            ClusterRecord.read(cluster);
+        });
+    }
+}

@@ -1,0 +1,173 @@
+package io.grape.cli.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.ingest.IngestCheckpoint.Boundary;
+import io.grape.cli.ingest.IngestCheckpoint.Done;
+import io.grape.cli.ingest.IngestCheckpoint.Identity;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class IngestLedgerTest {
+    private static final GrapeException FULL = new GrapeException(ErrorCode.STORAGE_FULL, "full");
+
+    @TempDir
+    private Path directory;
+
+    private static Boundary rows(long count) {
+        return new Boundary(count, count, 0, 0);
+    }
+
+    private static BitSet bits(int... set) {
+        BitSet bits = new BitSet();
+        IntStream.of(set).forEach(bits::set);
+        return bits;
+    }
+
+    /** Ten rows: the even ones in lane 0, the odd ones in lane 1. */
+    private static @Nullable BitSet[] bothLanes() {
+        return new @Nullable BitSet[] {bits(0, 2, 4, 6, 8), bits(1, 3, 5, 7, 9)};
+    }
+
+    private static IngestLedger threeBatches() {
+        IngestCheckpoint begin = new IngestCheckpoint("f", new Identity(7, 2, "o", 0), 0, Boundary.NONE, Done.NONE);
+        IngestLedger ledger = new IngestLedger(begin);
+        for (int i = 1; i <= 3; i++) {
+            assertThat(ledger.next()).isEqualTo(i - 1);
+            assertThat(ledger.open(rows(i * 10), bothLanes())).isEqualTo(i - 1);
+        }
+        return ledger;
+    }
+
+    @Test
+    void theCheckpointCoversOnlyBatchesOfWhichEveryPartIsCommittedAndNoneIsMissingBefore() {
+        IngestLedger ledger = threeBatches();
+        ledger.committed(1, 0, 5, false);
+        ledger.committed(1, 1, 5, false);
+        ledger.committed(0, 1, 5, true);
+        assertThat(ledger.checkpoint().batches()).isZero();
+        ledger.committed(0, 0, 5, false);
+        assertThat(ledger.checkpoint().batches()).isEqualTo(2);
+        assertThat(ledger.checkpoint().rows()).isEqualTo(20);
+        assertThat(ledger.committedPoints()).isEqualTo(20);
+        assertThat(ledger.duplicates()).isOne();
+    }
+
+    @Test
+    void aBatchOfWhichNothingIsToBeWrittenIsCommittedAtOnce() {
+        IngestLedger ledger = new IngestLedger(IngestCheckpoint.begin("f", 7));
+        ledger.open(rows(10), new @Nullable BitSet[2]);
+        assertThat(ledger.checkpoint().rows()).isEqualTo(10);
+    }
+
+    @Test
+    void aPartWithUnknownOutcomeKeepsItsIdentity() {
+        IngestLedger ledger = threeBatches();
+        ledger.committed(0, 0, 5, false);
+        ledger.committed(0, 1, 5, false);
+        ledger.failed(1, 0, FULL, false);
+        ledger.committed(1, 1, 5, false);
+        ledger.committed(2, 0, 5, false);
+        ledger.failed(2, 1, new GrapeException(ErrorCode.TIMED_OUT, "late"), true);
+        IngestCheckpoint last = ledger.lastCheckpoint(99);
+        assertThat(last.clientId()).isEqualTo(7);
+        assertThat(last.batches()).isOne();
+        assertThat(last.sequenceOf(last.batches(), 0)).isEqualTo(3);
+        assertThat(last.sequenceOf(2, 1)).isEqualTo(6);
+        assertThat(ledger.failure()).isSameAs(FULL);
+    }
+
+    /** The client ends with IO_FAILURE all that is on its way when the media driver is lost. */
+    @Test
+    void aWriteThatWasOnItsWayWhenTheDriverWasLostMayBeCommitted() {
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.IO_FAILURE)).isTrue();
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.TIMED_OUT)).isTrue();
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.NOT_OWNER)).isFalse();
+    }
+
+    /** The reply to the first copy was lost, and the node has no room when the second one comes: it does not look whether it needs any. */
+    @Test
+    void aWriteThatANodeRefusesWithoutAskingItsLogMayBeCommittedByAnEarlierCopy() {
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.MEMORY_LIMIT)).isTrue();
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.STORAGE_FULL)).isTrue();
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.FORBIDDEN)).isTrue();
+    }
+
+    @Test
+    void whenEveryOutcomeIsKnownTheNextRunLeavesOutTheRowsThatAreCommittedWhateverTheLanes() {
+        IngestLedger ledger = threeBatches();
+        ledger.committed(0, 0, 5, false);
+        ledger.committed(0, 1, 5, false);
+        ledger.failed(1, 0, FULL, false);
+        ledger.committed(1, 1, 5, false);
+        ledger.committed(2, 0, 5, false);
+        ledger.failed(2, 1, FULL, false);
+        IngestCheckpoint last = ledger.lastCheckpoint(99);
+        assertThat(last.identity()).isEqualTo(new Identity(99, 0, "", 1));
+        assertThat(last.rows()).isEqualTo(10);
+        assertThat(IntStream.range(0, 40).filter(row -> last.done().has(row)).boxed())
+                .containsExactly(11, 13, 15, 17, 19, 20, 22, 24, 26, 28);
+
+        // The next one is refused too: what the one before it had done stays done.
+        IngestLedger next = new IngestLedger(last);
+        next.open(rows(12), new @Nullable BitSet[] {bits(0)});
+        next.committed(1, 0, 1, false);
+        next.open(rows(16), new @Nullable BitSet[] {bits(0, 2)});
+        next.failed(2, 0, FULL, false);
+        IngestCheckpoint later = next.lastCheckpoint(100);
+        assertThat(later.rows()).isEqualTo(12);
+        assertThat(IntStream.range(0, 40).filter(row -> later.done().has(row)).boxed())
+                .containsExactly(13, 15, 17, 19, 20, 22, 24, 26, 28);
+        assertThat(later.sequenceOf(later.batches(), 0)).isOne();
+    }
+
+    @Test
+    void anIdentityGoesOnOnlyByTheLanesThatItBeganWith() {
+        ShardGroup one = new ShardGroup(1, 1, List.of(1));
+        ShardTable before = ShardTable.of(8, one).withGroups(List.of(one, new ShardGroup(2, 1, List.of(1))));
+        IngestLanes lanes = IngestLanes.of(before);
+        IngestLanes moved = IngestLanes.of(before.withOwner(3, 2));
+        assertThat(lanes.count()).isOne();
+        assertThat(moved.count()).isEqualTo(2);
+        IngestCheckpoint begun = IngestCheckpoint.begin("f", 7);
+        assertThat(begun.fits(moved)).isTrue();
+        assertThat(begun.in(lanes).fits(lanes)).isTrue();
+        assertThat(begun.in(lanes).fits(moved)).isFalse();
+        assertThat(begun.in(moved).sequenceOf(5, 1)).isEqualTo(12);
+    }
+
+    @Test
+    void aCheckpointIsReadBackAsItWasWritten() throws IOException {
+        Path file = directory.resolve("state");
+        IngestCheckpoint checkpoint = new IngestCheckpoint(
+                "abc", new Identity(-5, 3, "0f", 3), 5, new Boundary(50, 48, 2, 321), new Done(50, bits(1, 70)));
+        checkpoint.save(file);
+        assertThat(IngestCheckpoint.load(file)).isEqualTo(checkpoint);
+        for (String damaged : List.of(
+                "",
+                "{",
+                "{}",
+                "[1]",
+                "{\"fingerprint\":\"a\",\"clientId\":\"x\"}",
+                "null",
+                "{\"done\":\"*\"}",
+                Files.readString(file).replace("\"lanes\":3", "\"lanes\":-1"))) {
+            Files.writeString(file, damaged);
+            assertThatThrownBy(() -> IngestCheckpoint.load(file))
+                    .isInstanceOfSatisfying(
+                            GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_CORRUPT));
+        }
+    }
+}

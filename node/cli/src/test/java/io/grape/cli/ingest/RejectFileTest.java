@@ -1,0 +1,55 @@
+package io.grape.cli.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.ingest.format.InputFormat;
+import io.grape.cli.ingest.format.InputRow;
+import io.grape.cli.ingest.format.ReadOptions;
+import io.grape.cli.ingest.format.RowSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RejectFileTest {
+    @TempDir
+    private Path directory;
+
+    /** Returns what is told of the rows that cannot be used, from their ids on. */
+    private List<String> rejects(InputFormat format, String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("input"), text);
+        Path told = directory.resolve(format + ".rejects");
+        try (RowSource source = format.open(file, ReadOptions.DEFAULTS);
+                RejectFile rejects = new RejectFile(told, 0, 0)) {
+            InputRow row = new InputRow();
+            while (source.next(row)) {
+                if (!row.isUsable()) {
+                    rejects.add(row, row.code(), row.reason());
+                }
+            }
+        }
+        return Files.readAllLines(told).stream()
+                .map(line -> line.replaceFirst(".*\"line\":\\d+,", "").replaceFirst(",\"reason.*", ""))
+                .toList();
+    }
+
+    @Test
+    void aRowWhoseIdCannotBeReadIsNotToldByTheIdOfAnotherPoint() throws IOException {
+        assertThat(rejects(InputFormat.CSV, "id,x,y\n1,1,1\n-1,2,2\nabc,3,3\n7,one,4\n"))
+                .containsExactly(
+                        "\"code\":\"MALFORMED_MESSAGE\"",
+                        "\"code\":\"MALFORMED_MESSAGE\"",
+                        "\"id\":\"7\",\"code\":\"MALFORMED_MESSAGE\"");
+        assertThat(
+                        rejects(
+                                InputFormat.JSONL,
+                                "{\"id\":-1,\"vector\":[1]}\n{\"vector\":[\"a\"],\"id\":9}\n{\"id\":8,\"vector\":[\"a\"]}\n[\"a\"]\n"))
+                .containsExactly(
+                        "\"code\":\"MALFORMED_MESSAGE\"",
+                        "\"code\":\"MALFORMED_MESSAGE\"",
+                        "\"id\":\"8\",\"code\":\"MALFORMED_MESSAGE\"",
+                        "\"id\":\"3\",\"code\":\"MALFORMED_MESSAGE\"");
+    }
+}

@@ -1,0 +1,220 @@
+package io.grape.cli.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.ingest.format.InputFiles;
+import io.grape.cli.ingest.format.InputFormat;
+import io.grape.cli.ingest.format.ReadOptions;
+import io.grape.client.Change;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.Position;
+import io.grape.client.StoredPoint;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.OperationSettings;
+import io.grape.server.TestPorts;
+import io.grape.shards.ShardTable;
+import io.grape.store.config.IndexSettings;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files into one node of this process whose points are divided over three groups. */
+class SpreadIngestTest {
+    private static final int ROWS = 1000;
+
+    @TempDir
+    static Path directory;
+
+    private static String endpoint;
+    private static GrapeNode node;
+    private static GrapeClient client;
+
+    @BeforeAll
+    static void start() {
+        int port = TestPorts.free();
+        NodeConfig usual = NodeConfig.single(directory.resolve("data"), port);
+        node = GrapeNode.launch(new NodeConfig(
+                usual.nodeId(),
+                usual.members(),
+                usual.dataDirectory(),
+                usual.syncPolicy(),
+                usual.timing(),
+                usual.journal(),
+                usual.aeron(),
+                usual.limits(),
+                new GroupSettings(64, 3),
+                IndexSettings.defaults(),
+                OperationSettings.embedded()));
+        endpoint = "localhost:" + port;
+        client = GrapeClient.connect(ClientConfig.of(endpoint));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    private static Path file(String name) throws IOException {
+        float[][] rows = new float[ROWS][2];
+        for (int i = 0; i < ROWS; i++) {
+            rows[i][0] = i;
+            rows[i][1] = 1;
+        }
+        return Files.write(directory.resolve(name), InputFiles.fvecs(rows));
+    }
+
+    private static IngestSettings settings(String name) {
+        return new IngestSettings(
+                8,
+                Double.POSITIVE_INFINITY,
+                null,
+                Duration.ofSeconds(60),
+                Duration.ofHours(1),
+                directory.resolve(name + ".state"),
+                directory.resolve(name + ".rejects"));
+    }
+
+    private static IngestResult run(long clientId, CollectionInfo collection, Path file, IngestCheckpoint from)
+            throws IOException {
+        IngestPlan plan = new IngestPlan(
+                file, InputFormat.FVECS, ReadOptions.DEFAULTS, collection.name(), 20, client.maxMessageLength(), 0);
+        IngestLanes lanes = IngestLanes.of(client.shards().table());
+        IngestProgress progress = new IngestProgress(new PrintWriter(new StringWriter()), false, 0);
+        try (GrapeClient writer = GrapeClient.connect(
+                ClientConfig.builder().endpoint(endpoint).clientId(clientId).build())) {
+            return new FileIngest(
+                            writer, collection, plan, settings(collection.name()), progress, from.in(lanes), lanes)
+                    .run();
+        }
+    }
+
+    /** How often each id was written to a collection, by the logs of all groups. */
+    static Map<Long, Integer> writesOf(GrapeClient client, int collectionId) {
+        Map<Long, Integer> writes = new HashMap<>();
+        for (int group : client.groupIds()) {
+            var feed = client.changes(new Position(group, 1));
+            for (List<Change> page = feed.poll(Duration.ZERO); !page.isEmpty(); page = feed.poll(Duration.ZERO)) {
+                for (Change change : page) {
+                    if (change.kind() == Change.Kind.UPSERTED && change.collectionId() == collectionId) {
+                        change.points().forEach(point -> writes.merge(point.id(), 1, Integer::sum));
+                    }
+                }
+            }
+        }
+        return writes;
+    }
+
+    @Test
+    void whatARunBeforeTheKillHadWrittenToAnyGroupIsNotWrittenAgain() throws IOException {
+        Path file = file("killed.fvecs");
+        CollectionInfo killed = client.createCollection("killed", 2, Metric.EUCLIDEAN);
+        IngestCheckpoint begin = IngestCheckpoint.begin("f", 4711);
+        IngestResult first = run(4711, killed, file, begin);
+        assertThat(first.points()).isEqualTo(ROWS);
+        assertThat(client.collection("killed").points()).isEqualTo(ROWS);
+        client.upsert(killed, new PointBatch(2).add(990, new float[] {-1, -1}));
+
+        // The run knew nothing of its end: its last checkpoint is one within what the cluster remembers.
+        long known = first.batches() / 4;
+        IngestCheckpoint middle = begin.in(IngestLanes.of(client.shards().table()));
+        long row = rowAfter(known, killed);
+        while (middle.batches() < known) {
+            middle = middle.after(new IngestCheckpoint.Boundary(row, row, 0, 0));
+        }
+        IngestResult again = run(4711, killed, file, middle);
+        assertThat(again.duplicates()).isGreaterThan(20);
+        assertThat(again.points()).isEqualTo(ROWS);
+        Map<Long, Integer> writes = writesOf(client, killed.id());
+        assertThat(writes.remove(990L)).isEqualTo(2);
+        assertThat(writes)
+                .hasSize(ROWS - 1)
+                .allSatisfy((id, times) -> assertThat(times).isOne());
+        assertThat(vector(killed, 990)).containsExactly(-1, -1);
+    }
+
+    /** Cuts the file as a run does, and returns the row behind so many batches. */
+    private static long rowAfter(long batches, CollectionInfo collection) {
+        IngestLanes lanes = IngestLanes.of(client.shards().table());
+        int[] counts = new int[lanes.count()];
+        long row = 0;
+        for (long batch = 0; batch < batches; row++) {
+            if (++counts[lanes.laneOf(collection.id(), 0, row)] == 20) {
+                counts = new int[lanes.count()];
+                batch++;
+            }
+        }
+        return row;
+    }
+
+    private static float[] vector(CollectionInfo collection, long id) {
+        StoredPoint point = client.get(collection, new long[] {id}, true, Consistency.LINEARIZABLE)
+                .points()
+                .getFirst();
+        return point.vector();
+    }
+
+    @Test
+    void whenAShardMovesMeanwhileTheRestGoesToItsNewOwnerAndNothingIsWrittenTwice() throws IOException {
+        Path file = file("moved.fvecs");
+        CollectionInfo moved = client.createCollection("moved", 2, Metric.EUCLIDEAN);
+        IngestLanes before = IngestLanes.of(client.shards().table());
+        ShardTable table = client.shards().table();
+        int shard = table.shardOf(moved.id(), 0, 3);
+        int destination = table.groupOf(shard) % 3 + 1;
+        client.shards().move(shard, destination);
+        io.grape.cli.demo.cluster.Await.until(
+                "the shard has moved",
+                Duration.ofSeconds(30),
+                () -> client.shards().table().groupOf(shard) == destination);
+
+        // A run that was cut by the lanes before: some of its parts belong to two groups now.
+        IngestCheckpoint begin = IngestCheckpoint.begin("f", 815).in(before);
+        IngestPlan plan = new IngestPlan(
+                file, InputFormat.FVECS, ReadOptions.DEFAULTS, "moved", 20, client.maxMessageLength(), 0);
+        try (GrapeClient writer = GrapeClient.connect(
+                ClientConfig.builder().endpoint(endpoint).clientId(815).build())) {
+            FileIngest outdated = new FileIngest(
+                    writer,
+                    moved,
+                    plan,
+                    settings("moved"),
+                    new IngestProgress(new PrintWriter(new StringWriter()), false, 0),
+                    begin,
+                    before);
+            assertThatThrownBy(outdated::run)
+                    .isInstanceOfSatisfying(
+                            GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.NOT_OWNER));
+        }
+        IngestCheckpoint next = IngestCheckpoint.load(settings("moved").checkpoint());
+        assertThat(next.clientId()).isNotEqualTo(815);
+        assertThat(next.done().rows().cardinality()).isPositive();
+        IngestResult rest = run(next.clientId(), moved, file, next);
+        assertThat(rest.points()).isEqualTo(ROWS);
+        assertThat(rest.duplicates()).isZero();
+        assertThat(client.collection("moved").points()).isEqualTo(ROWS);
+        assertThat(writesOf(client, moved.id()))
+                .hasSize(ROWS)
+                .allSatisfy((id, times) -> assertThat(times).isOne());
+    }
+}

@@ -1,0 +1,94 @@
+package io.grape.cli.ingest.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The files were written by hyparquet-writer 0.17, another implementation: 300 rows of id, vector and payload in row groups of 128 with Snappy; lists of
+ * doubles with gzip; columns of numbers; one that claims to be compressed with zstd; one without numbers.
+ */
+class ParquetFormatTest {
+    @TempDir
+    Path directory;
+
+    private Path file(String name) throws IOException {
+        return Files.write(directory.resolve(name), InputFiles.parquet(name));
+    }
+
+    @Test
+    void aListIsTheVectorAndIdAndPayloadStandBesideIt() throws IOException {
+        Path path = file("lists-snappy.parquet");
+
+        assertThat(InputFormat.detect(path)).isEqualTo(InputFormat.PARQUET);
+        assertThat(InputFormat.PARQUET.dimension(path, ReadOptions.DEFAULTS)).isEqualTo(3);
+        List<Rows.Seen> rows = Rows.read(path, ReadOptions.DEFAULTS);
+        assertThat(rows).hasSize(300);
+        assertThat(rows.get(150)).isEqualTo(new Rows.Seen(150, 0, 1150, Rows.floats(150, 150.5f, -150), "row 150", ""));
+        assertThat(rows.get(151).payload()).isEmpty();
+        assertThat(rows.get(7).reason()).contains("no 'vector'");
+        assertThat(rows.get(8).reason()).contains("component 1 is null");
+        assertThat(rows.get(9).vector()).isEmpty();
+    }
+
+    @Test
+    void rowsOfAnEarlierRunArePassedOver() throws IOException {
+        List<Rows.Seen> rows = Rows.read(file("lists-snappy.parquet"), ReadOptions.DEFAULTS, 200);
+
+        assertThat(rows).hasSize(100);
+        assertThat(rows.getFirst().number()).isEqualTo(200);
+        assertThat(rows.getFirst().id()).isEqualTo(1200);
+    }
+
+    @Test
+    void doublesAreRoundedAndRowsWithoutIdsAreNumbered() throws IOException {
+        Path path = file("lists-double-gzip.parquet");
+
+        List<Rows.Seen> rows = Rows.read(path, new ReadOptions(null, null, null, null, null, 40));
+
+        assertThat(rows)
+                .containsExactly(
+                        new Rows.Seen(0, 0, 40, Rows.floats(1, 2), "", ""),
+                        new Rows.Seen(1, 0, 41, Rows.floats(3, 4.5f), "", ""));
+    }
+
+    @Test
+    void columnsOfNumbersAreComponentsAndIdsMayBeTexts() throws IOException {
+        List<Rows.Seen> rows = Rows.read(file("columns.parquet"), ReadOptions.DEFAULTS);
+
+        assertThat(rows.getFirst()).isEqualTo(new Rows.Seen(0, 0, 7, Rows.floats(1, 0.5f, -1), "", ""));
+        assertThat(rows.get(1).idMost()).isEqualTo(0x123e4567e89b12d3L);
+        assertThat(rows.get(2).reason()).contains("'x' is neither a number");
+    }
+
+    @Test
+    void whatCannotBeReadIsRefusedWithWhatToDo() throws IOException {
+        assertRefused(file("zstd.parquet"), ReadOptions.DEFAULTS, ErrorCode.DATA_FORMAT_UNSUPPORTED, "gzip or Snappy");
+        assertRefused(file("no-vector.parquet"), ReadOptions.DEFAULTS, ErrorCode.DATA_FORMAT_UNSUPPORTED, "words");
+        assertRefused(
+                file("columns.parquet"),
+                new ReadOptions(null, null, "embedding", null, null, 0),
+                ErrorCode.INVALID_CONFIGURATION,
+                "embedding");
+        byte[] whole = InputFiles.parquet("lists-snappy.parquet");
+        Path cut = Files.write(directory.resolve("cut.parquet"), Arrays.copyOf(whole, whole.length / 2));
+        assertRefused(cut, ReadOptions.DEFAULTS, ErrorCode.DATA_CORRUPT, "cut.parquet");
+    }
+
+    private static void assertRefused(Path path, ReadOptions options, ErrorCode code, String text) {
+        assertThatThrownBy(() -> Rows.read(path, options))
+                .isInstanceOfSatisfying(
+                        GrapeException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(code))
+                .hasMessageContainingAll(path.toString(), text);
+    }
+}

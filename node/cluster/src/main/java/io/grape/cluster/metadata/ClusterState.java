@@ -1,0 +1,410 @@
+package io.grape.cluster.metadata;
+
+import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.FormClusterDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MigrationCommandDecoder;
+import io.grape.codecs.sbe.PlacementCommandDecoder;
+import io.grape.codecs.sbe.RebalanceCommandDecoder;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardHash;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.migration.HandoffGuards;
+import io.grape.shards.migration.MigrationTable;
+import io.grape.shards.rebalance.RebalanceRun;
+import io.grape.shards.rebalance.RebalanceState;
+import io.grape.shards.rebalance.RunMove;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.GroupCommands;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * What group 0 replicates beside the names of collections: what the cluster was formed with, and the shard table.
+ *
+ * <pre>
+ * State v4, little-endian; v3 had no replicas
+ * offset  size  field       meaning
+ *      0     4  version     4
+ *      4     4  formed      1 once the cluster is formed
+ *      8     8  epoch       of the table
+ *     16     4  shardCount  power of two
+ *     20     *  nodes       see NodeRegistry
+ *      +     4  groups      number
+ *      +     *  group       int groupId, int members, int nodeId for each
+ *      +   2*S  owners      group of each shard
+ *      +   8*S  epochs      of each shard
+ *      +   4+n  rebalance   length and bytes of RebalanceState
+ *      +     *  replicas    bytes of ReplicaTable
+ *      +     *  migrations  bytes of MigrationTable
+ * </pre>
+ *
+ * <p>Thread: the apply agent's writes; the router that it feeds is for any.
+ */
+public final class ClusterState implements GroupCommands {
+    private static final int VERSION = 4;
+    private static final int VERSION_WITHOUT_REPLICAS = 3;
+
+    private final ShardRouter router;
+    private final ClusterReplicas replicas;
+    private final MigrationTable migrations;
+    private final RebalanceState rebalance = new RebalanceState();
+    private final MigrationCommandDecoder command = new MigrationCommandDecoder();
+    private final PlacementCommandDecoder placement = new PlacementCommandDecoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private volatile List<MigrationTable.Entry> published = List.of();
+    private volatile List<MigrationTable.Entry> live = List.of();
+    private volatile long migrationsHash;
+    private volatile long rebalanceHash = Arrays.hashCode(rebalance.encode());
+    private volatile boolean formed;
+    private volatile NodeRegistry registry = NodeRegistry.EMPTY;
+    /** The table as the log has it; the router never goes back, this one may when a snapshot is loaded. */
+    private ShardTable table;
+
+    /** @param router holds the first table, and is told of each newer one */
+    public ClusterState(ShardRouter router) {
+        this(router, HandoffGuards.ALL);
+    }
+
+    /** For simulations that take a guard out; everyone else has all of them. */
+    public ClusterState(ShardRouter router, HandoffGuards guards) {
+        this.router = router;
+        this.table = router.table();
+        this.replicas = new ClusterReplicas(table);
+        this.migrations = new MigrationTable(guards);
+        this.migrationsHash = migrations.hash();
+    }
+
+    /** Returns whether the log says what the cluster was formed with. Any thread. */
+    public boolean isFormed() {
+        return formed;
+    }
+
+    /** Returns the nodes that were added and removed. Any thread. */
+    public NodeRegistry registry() {
+        return registry;
+    }
+
+    /** Returns where the replicas of the data groups stand and should stand. Any thread. */
+    public ReplicaView replicas() {
+        return replicas.view();
+    }
+
+    /** Returns the nodes of the cluster, those that were removed left out, by ascending id. Any thread. */
+    public List<Integer> nodes() {
+        return router.table().groups().stream()
+                .filter(group -> group.groupId() == HostedGroups.METADATA)
+                .limit(1)
+                .flatMap(group -> group.members().stream())
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the newest shard table here. Any thread. */
+    public ShardTable table() {
+        return router.table();
+    }
+
+    @Override
+    public ErrorCode changeNode(int nodeId, String endpoint, boolean isForced) {
+        boolean leaves = endpoint.isEmpty();
+        if (leaves && !isForced && replicas.view().names(nodeId)) {
+            return ErrorCode.NODE_NOT_EMPTY;
+        }
+        ErrorCode code = registry.judge(nodeId, endpoint);
+        if (code == ErrorCode.OK) {
+            if (!leaves && registry.isRemoved(nodeId)) {
+                replicas.comesAgain(nodeId);
+            }
+            registry = registry.with(nodeId, endpoint);
+            nameMember(nodeId, !leaves);
+        }
+        return code;
+    }
+
+    /** Every node holds group 0; where the data groups stand is planned. */
+    private void nameMember(int nodeId, boolean joins) {
+        List<ShardGroup> groups = new ArrayList<>();
+        for (ShardGroup group : table.groups()) {
+            List<Integer> members = new ArrayList<>(group.members());
+            if (group.groupId() == HostedGroups.METADATA) {
+                members.removeIf(member -> member == nodeId);
+                if (joins) {
+                    members.add(nodeId);
+                }
+            }
+            groups.add(new ShardGroup(group.groupId(), ShardGroup.NO_LEADER, members));
+        }
+        ShardTable changed = table.withGroups(groups);
+        if (!changed.groups().equals(table.groups())) {
+            install(changed);
+        }
+    }
+
+    /** Takes a newer table. Apply agent only. */
+    void install(ShardTable next) {
+        table = next;
+        router.install(next);
+    }
+
+    @Override
+    public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        if (templateId == FormClusterDecoder.TEMPLATE_ID) {
+            onForm(new FormClusterDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder()));
+            return true;
+        }
+        if (templateId == MigrationCommandDecoder.TEMPLATE_ID) {
+            for (int at = offset;
+                    at < offset + length;
+                    at += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
+                onMigration(command.wrapAndApplyHeader(payload, at, header));
+            }
+            publish();
+            return true;
+        }
+        if (templateId == PlacementCommandDecoder.TEMPLATE_ID) {
+            onPlacement(placement.wrapAndApplyHeader(payload, offset, header));
+            return true;
+        }
+        if (templateId == RebalanceCommandDecoder.TEMPLATE_ID) {
+            onRebalance(new RebalanceCommandDecoder().wrapAndApplyHeader(payload, offset, header));
+            rebalanceHash = Arrays.hashCode(rebalance.encode());
+            return true;
+        }
+        return false;
+    }
+
+    private void onRebalance(RebalanceCommandDecoder asked) {
+        long runId = asked.runId();
+        switch (asked.action()) {
+            case PAUSE -> rebalance.pause(true);
+            case RESUME -> rebalance.pause(false);
+            case RUN -> {
+                List<RunMove> moves = new ArrayList<>();
+                for (RebalanceCommandDecoder.MovesDecoder move : asked.moves()) {
+                    moves.add(new RunMove(
+                            move.shard(),
+                            move.source(),
+                            move.destination(),
+                            RebalanceState.reasonOf(move.reason()),
+                            move.bytes(),
+                            move.migrationId()));
+                }
+                rebalance.begin(runId, moves);
+            }
+            case END -> rebalance.end(runId);
+            default -> throw new IllegalStateException("an unknown step of rebalancing " + runId);
+        }
+    }
+
+    /** Returns the plan that is being carried out, or was last. Any thread. */
+    public RebalanceRun rebalance() {
+        return rebalance.run();
+    }
+
+    private void publish() {
+        published = migrations.all();
+        live = migrations.live();
+        migrationsHash = migrations.hash();
+    }
+
+    private void onMigration(MigrationCommandDecoder asked) {
+        int shard = asked.shard();
+        long id = asked.migrationId();
+        switch (asked.action()) {
+            case START -> {
+                if (asked.destination() != HostedGroups.METADATA) {
+                    migrations.start(table, shard, asked.source(), asked.destination(), id);
+                }
+            }
+            case READY -> migrations.ready(shard, id);
+            case COMMIT -> install(migrations.commit(table, shard, id));
+            case ABORT -> migrations.abort(shard, id);
+            case FINISH -> migrations.finish(shard, id);
+            default -> throw new IllegalStateException("an unknown step of migration " + id + " of shard " + shard);
+        }
+    }
+
+    private void onPlacement(PlacementCommandDecoder asked) {
+        ShardTable changed = replicas.apply(asked, table, migrations.live());
+        if (!changed.equals(table)) {
+            install(changed);
+        }
+    }
+
+    /** Returns the last migration of each shard that has ever moved, by ascending shard. Any thread. */
+    public List<MigrationTable.Entry> migrations() {
+        return published;
+    }
+
+    /** Returns the migrations that are not finished, by ascending shard: the same list as long as none has changed. Any thread. */
+    public List<MigrationTable.Entry> liveMigrations() {
+        return live;
+    }
+
+    /** Every node derives the first table from its own configuration: one that derived another must not go on. */
+    private void onForm(FormClusterDecoder form) {
+        if (formed) {
+            return;
+        }
+        int groups = (int) table.groups().stream()
+                .filter(group -> group.groupId() != HostedGroups.METADATA)
+                .count();
+        if (form.shardCount() != table.shardCount()
+                || form.groupCount() != groups
+                || form.hashVersion() != ShardHash.VERSION) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the cluster was formed with " + form.shardCount() + " shards, " + form.groupCount()
+                            + " groups and hash version " + form.hashVersion() + ", this node was started with "
+                            + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION
+                            + ": set cluster.shards and cluster.groups to what the cluster was formed with",
+                    null);
+        }
+        formed = true;
+    }
+
+    @Override
+    @HotPath
+    public ErrorCode judge(int collectionId, long idMost, long idLeast) {
+        return ErrorCode.NOT_OWNER;
+    }
+
+    @Override
+    public byte[] save() {
+        ShardTable saved = table;
+        ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
+        int at = putInt(out, 0, VERSION);
+        at = putInt(out, at, formed ? 1 : 0);
+        out.putLong(at, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
+        at = putInt(out, at + Long.BYTES, saved.shardCount());
+        at = registry.encode(out, at);
+        at = putInt(out, at, saved.groups().size());
+        for (ShardGroup group : saved.groups()) {
+            at = putInt(out, at, group.groupId());
+            at = putInt(out, at, group.members().size());
+            for (int member : group.members()) {
+                at = putInt(out, at, member);
+            }
+        }
+        for (int shard = 0; shard < saved.shardCount(); shard++) {
+            out.putShort(at, (short) saved.groupOf(shard), ByteOrder.LITTLE_ENDIAN);
+            at += Short.BYTES;
+        }
+        for (int shard = 0; shard < saved.shardCount(); shard++) {
+            out.putLong(at, saved.shardEpoch(shard), ByteOrder.LITTLE_ENDIAN);
+            at += Long.BYTES;
+        }
+        byte[] balanced = rebalance.encode();
+        at = putInt(out, at, balanced.length);
+        out.putBytes(at, balanced);
+        at += balanced.length;
+        byte[] placed = replicas.encode();
+        out.putBytes(at, placed);
+        at += placed.length;
+        byte[] moved = migrations.encode();
+        out.putBytes(at, moved);
+        byte[] bytes = new byte[at + moved.length];
+        out.getBytes(0, bytes);
+        return bytes;
+    }
+
+    private static int putInt(ExpandableArrayBuffer out, int at, int value) {
+        out.putInt(at, value, ByteOrder.LITTLE_ENDIAN);
+        return at + Integer.BYTES;
+    }
+
+    private static ShardTable readTable(ByteBuffer in, long epoch, int shardCount) {
+        int groupCount = in.getInt();
+        List<ShardGroup> groups = new ArrayList<>();
+        for (int i = 0; i < groupCount; i++) {
+            int groupId = in.getInt();
+            int members = in.getInt();
+            List<Integer> nodes = new ArrayList<>();
+            for (int j = 0; j < members; j++) {
+                nodes.add(in.getInt());
+            }
+            groups.add(new ShardGroup(groupId, ShardGroup.NO_LEADER, nodes));
+        }
+        short[] owners = new short[shardCount];
+        long[] epochs = new long[shardCount];
+        for (int shard = 0; shard < shardCount; shard++) {
+            owners[shard] = in.getShort();
+        }
+        for (int shard = 0; shard < shardCount; shard++) {
+            epochs[shard] = in.getLong();
+        }
+        return new ShardTable(epoch, owners, epochs, groups);
+    }
+
+    /** Returns the shard table in what {@link #save} returned. */
+    static ShardTable savedTable(byte[] state) {
+        ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
+        in.position(2 * Integer.BYTES);
+        long epoch = in.getLong();
+        int shardCount = in.getInt();
+        NodeRegistry.decode(in);
+        return readTable(in, epoch, shardCount);
+    }
+
+    @Override
+    public void load(byte[] state) {
+        ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
+        int version = in.getInt();
+        if (version != VERSION && version != VERSION_WITHOUT_REPLICAS) {
+            throw new IllegalArgumentException("cluster state of version " + version + ", this one reads " + VERSION);
+        }
+        boolean wasFormed = in.getInt() == 1;
+        long epoch = in.getLong();
+        int shardCount = in.getInt();
+        requireShards(shardCount);
+        NodeRegistry savedRegistry = NodeRegistry.decode(in);
+        install(readTable(in, epoch, shardCount));
+        int balanced = in.getInt();
+        rebalance.decode(new UnsafeBuffer(state), in.position(), balanced);
+        rebalanceHash = Arrays.hashCode(rebalance.encode());
+        in.position(in.position() + balanced);
+        if (version == VERSION_WITHOUT_REPLICAS) {
+            replicas.reset(table);
+        } else {
+            replicas.decode(in);
+        }
+        migrations.decode(new UnsafeBuffer(state), in.position(), in.remaining());
+        publish();
+        registry = savedRegistry;
+        formed = wasFormed;
+    }
+
+    /**
+     * Who begins with a snapshot or a backup never sees the entry that formed the cluster. The groups are not compared: a node that is restored
+     * alone must be told of those that were made since.
+     */
+    private void requireShards(int shardCount) {
+        if (shardCount != table.shardCount()) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the cluster was formed with " + shardCount + " shards, this node was started with "
+                            + table.shardCount() + ": set cluster.shards, and join or restore into an empty directory",
+                    null);
+        }
+    }
+
+    @Override
+    public long hash() {
+        return ((table.hashCode() * 31L + migrationsHash) * 31 + rebalanceHash) * 31
+                + (formed ? 1 : 0)
+                + registry.hashCode() * 0x9E37_79B9L
+                + replicas.hash() * 0x85EB_CA6BL;
+    }
+}

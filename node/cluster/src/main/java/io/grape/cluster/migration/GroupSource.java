@@ -1,0 +1,26 @@
+package io.grape.cluster.migration;
+
+import io.grape.shards.migration.group.ChangeConsumer;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.migration.ShardSource;
+import io.grape.store.state.Catalog;
+import java.util.Map;
+
+/** This node's replica of a group as the source of a hand-off. */
+record GroupSource(HostedGroup group, OwnedShards shards) implements ShardSource {
+    @Override
+    public Catalog catalog() {
+        return group.state().catalog();
+    }
+
+    @Override
+    public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
+        shards.forEachChangeAfter(shard, index, consumer);
+    }
+
+    @Override
+    public Map<Long, byte[]> sealedClients(int shard) {
+        return shards.sealedClients(shard);
+    }
+}

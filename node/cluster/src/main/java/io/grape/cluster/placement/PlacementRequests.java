@@ -1,0 +1,296 @@
+package io.grape.cluster.placement;
+
+import io.grape.cluster.AdminRequests;
+import io.grape.cluster.AwaitedWishes;
+import io.grape.cluster.AwaitedWishes.Asker;
+import io.grape.cluster.Proposals;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MemberKeeper;
+import io.grape.cluster.metadata.ReplicaView;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ChangePlacementDecoder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PlacementQueryDecoder;
+import io.grape.codecs.sbe.PlacementReplyEncoder;
+import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.Drain;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.PlacementPlan;
+import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaTable;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What operators ask of replicas: the leader of group 0 judges a wish by the newest state, proposes it, and answers once the log has it, so
+ * that no leader takes a wish with it; and it says where the replicas stand. Thread: the inbound agent's, which is the pipeline's.
+ */
+public final class PlacementRequests implements AdminRequests {
+    private static final int NO_LEADER = -1;
+
+    private final HostedGroup metadata;
+    private final RaftGroup members;
+    private final ClusterState cluster;
+    private final PlacementCommands commands;
+    private final PlacementRules rules;
+    private final NanoClock clock;
+    private final ReplyPublisher replies;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
+    private final ChangePlacementDecoder change = new ChangePlacementDecoder();
+    private final PlacementReplyEncoder reply = new PlacementReplyEncoder();
+    private final AwaitedWishes<ReplicaView> asked = new AwaitedWishes<>();
+
+    /**
+     * @param metadata group 0
+     * @param members  its core: who is a member of it still
+     * @param cluster  its state
+     * @param local    takes commands of groups that this node leads
+     * @param rules    of this node
+     * @param clock    monotonic
+     * @param replies  of the inbound agent's thread
+     */
+    public PlacementRequests(
+            HostedGroup metadata,
+            RaftGroup members,
+            ClusterState cluster,
+            Proposals local,
+            PlacementRules rules,
+            NanoClock clock,
+            ReplyPublisher replies) {
+        this.metadata = metadata;
+        this.members = members;
+        this.cluster = cluster;
+        this.commands = new PlacementCommands(local);
+        this.rules = rules;
+        this.clock = clock;
+        this.replies = replies;
+    }
+
+    @Override
+    public ErrorCode onRequest(int templateId, long sessionId, long correlationId, DirectBuffer message, int offset) {
+        return switch (templateId) {
+            case ChangePlacementDecoder.TEMPLATE_ID -> {
+                change.wrapAndApplyHeader(message, offset, header);
+                yield onChange(sessionId, correlationId);
+            }
+            case PlacementQueryDecoder.TEMPLATE_ID -> {
+                if (!metadata.status().isLeader()) {
+                    yield ErrorCode.NOT_LEADER;
+                }
+                answer(sessionId, correlationId);
+                yield ErrorCode.OK;
+            }
+            default -> ErrorCode.UNSUPPORTED_VERSION;
+        };
+    }
+
+    private ErrorCode onChange(long sessionId, long correlationId) {
+        if (!metadata.status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        if (metadata.appliedIndex().getAsLong() < metadata.status().readyIndex()) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        ReplicaView view = cluster.replicas();
+        int from = change.fromNodeId();
+        int to = change.toNodeId();
+        String objection;
+        boolean offered;
+        Predicate<ReplicaView> isDone;
+        switch (change.wish()) {
+            case MOVE_REPLICA -> {
+                GroupReplicas group = view.of(change.groupId());
+                objection = againstMove(view, group, from, to);
+                if (objection == null && group != null && !group.isSettled()) {
+                    // Asked again by the client until the change before is over.
+                    return ErrorCode.BACK_PRESSURE;
+                }
+                PlacementPlan.Want want = group == null ? null : moved(group, from, to);
+                offered = objection == null && want != null && commands.want(want, true);
+                isDone = now -> want != null && isWanted(now, want);
+            }
+            case DRAIN_NODE, REPLACE_NODE -> {
+                objection = againstDrain(view, from, to);
+                Drain drain = new Drain(from, to, false);
+                offered = objection == null && commands.drain(drain);
+                isDone = now -> now.drains().contains(drain);
+            }
+            case CANCEL_DRAIN -> {
+                objection = view.isDraining(from) ? null : "node " + from + " is not being drained";
+                offered = objection == null && commands.cancelDrain(from);
+                isDone = now -> !now.isDraining(from);
+            }
+            default -> {
+                return ErrorCode.MALFORMED_MESSAGE;
+            }
+        }
+        if (objection != null) {
+            replies.refused(sessionId, correlationId, ErrorCode.INVALID_CONFIGURATION, NO_LEADER, objection);
+            return ErrorCode.OK;
+        }
+        if (!offered) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        asked.add(
+                new Asker(sessionId, correlationId, replies),
+                isDone,
+                () -> replies.written(sessionId, correlationId, 0, 1, false),
+                clock.nanoTime());
+        return ErrorCode.OK;
+    }
+
+    @Override
+    @HotPath
+    public int doWork(long nowNs) {
+        return asked.isEmpty()
+                ? 0
+                : asked.answer(cluster.replicas(), metadata.status().isLeader(), nowNs);
+    }
+
+    private static boolean isWanted(ReplicaView view, PlacementPlan.Want want) {
+        GroupReplicas group = view.of(want.groupId());
+        return group != null && new TreeSet<>(group.wanted()).equals(new TreeSet<>(want.nodes()));
+    }
+
+    private @Nullable String againstMove(ReplicaView view, @Nullable GroupReplicas group, int from, int to) {
+        if (group == null || group.phase() == GroupPhase.LOST) {
+            return "there is no group " + change.groupId() + " that holds points";
+        }
+        boolean leaves = from != ReplicaMove.NOBODY;
+        boolean comes = to != ReplicaMove.NOBODY;
+        if (!leaves && !comes) {
+            return "name the node that the replica leaves, or the node that it comes to";
+        }
+        if (leaves && !group.wanted().contains(from)) {
+            return "group " + group.groupId() + " stands on nodes " + group.wanted() + ", not on node " + from;
+        }
+        if (comes && group.wanted().contains(to)) {
+            return "group " + group.groupId() + " stands on node " + to + " already";
+        }
+        if (comes && !mayHold(view, to)) {
+            return "node " + to + " is no node of the cluster, or is being drained: ./grape node add " + to;
+        }
+        if (!comes && group.wanted().size() == 1) {
+            return "the last replica of group " + group.groupId() + " stays";
+        }
+        boolean isFull = !leaves && group.wanted().size() >= ReplicaTable.MAX_VOTERS;
+        return isFull ? "a group has at most " + ReplicaTable.MAX_VOTERS + " replicas" : null;
+    }
+
+    private static PlacementPlan.Want moved(GroupReplicas group, int from, int to) {
+        List<Integer> nodes = new ArrayList<>(group.wanted());
+        nodes.removeIf(node -> node == from);
+        if (to != ReplicaMove.NOBODY) {
+            nodes.add(to);
+        }
+        return new PlacementPlan.Want(group.groupId(), group.configurationIndex(), nodes);
+    }
+
+    private boolean mayHold(ReplicaView view, int nodeId) {
+        return cluster.nodes().contains(nodeId) && !view.isDraining(nodeId);
+    }
+
+    private @Nullable String againstDrain(ReplicaView view, int from, int to) {
+        List<Integer> nodes = cluster.nodes();
+        if (!nodes.contains(from)) {
+            return "node " + from + " is no node of the cluster: " + nodes;
+        }
+        if (to == from || (to != ReplicaMove.NOBODY && !mayHold(view, to))) {
+            return "node " + to + " cannot take the replicas of node " + from + ": add it first, and do not drain it";
+        }
+        if (to != ReplicaMove.NOBODY) {
+            return null;
+        }
+        List<Integer> silent = rules.silent(members, nodes, clock.nanoTime());
+        PlacementPlan plan = rules.plan(view, nodes, silent);
+        List<Integer> stuck = plan.groupsWithoutPlace(from);
+        return stuck.isEmpty()
+                ? null
+                : "no other node has room for a replica of groups " + stuck + ": add a node first, or set fewer in"
+                        + " cluster.replicas" + (silent.isEmpty() ? "" : "; not heard: nodes " + silent);
+    }
+
+    private void answer(long sessionId, long correlationId) {
+        ReplicaView view = cluster.replicas();
+        List<Integer> stay = cluster.nodes();
+        Map<Integer, ReplicaRole> ofMetadata = MemberKeeper.roles(members, stay);
+        TreeSet<Integer> nodes = new TreeSet<>(stay);
+        // One that was removed is named until it has really left: it must not be stopped before.
+        nodes.addAll(ofMetadata.keySet());
+        reply.wrapAndApplyHeader(buffer, 0, replyHeader).sessionId(sessionId).correlationId(correlationId);
+        PlacementReplyEncoder.NodesEncoder eachNode = reply.nodesCount(nodes.size());
+        for (int nodeId : nodes) {
+            eachNode.next().nodeId(nodeId).isDraining(view.isDraining(nodeId) ? BooleanType.TRUE : BooleanType.FALSE);
+        }
+        int[] shards = shards(view);
+        PlacementReplyEncoder.GroupsEncoder eachGroup =
+                reply.groupsCount(view.groups().size());
+        int replicas = ofMetadata.size();
+        for (int i = 0; i < shards.length; i++) {
+            GroupReplicas group = view.groups().get(i);
+            replicas += roles(group).size();
+            eachGroup
+                    .next()
+                    .groupId(group.groupId())
+                    .home(group.home())
+                    .phase((short) group.phase().code())
+                    .isPinned(group.isPinned() ? BooleanType.TRUE : BooleanType.FALSE)
+                    .shards(shards[i])
+                    .configurationIndex(group.configurationIndex());
+        }
+        PlacementReplyEncoder.ReplicasEncoder eachReplica = reply.replicasCount(replicas);
+        encode(eachReplica, HostedGroups.METADATA, ofMetadata);
+        view.groups().forEach(group -> encode(eachReplica, group.groupId(), roles(group)));
+        replies.send(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + reply.encodedLength());
+    }
+
+    private static void encode(
+            PlacementReplyEncoder.ReplicasEncoder each, int groupId, Map<Integer, ReplicaRole> roles) {
+        roles.forEach(
+                (nodeId, role) -> each.next().groupId(groupId).nodeId(nodeId).role(role));
+    }
+
+    private int[] shards(ReplicaView view) {
+        ShardTable table = cluster.table();
+        int[] shards = new int[view.groups().size()];
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            for (int i = 0; i < shards.length; i++) {
+                shards[i] += view.groups().get(i).groupId() == table.groupOf(shard) ? 1 : 0;
+            }
+        }
+        return shards;
+    }
+
+    private static Map<Integer, ReplicaRole> roles(GroupReplicas group) {
+        TreeSet<Integer> all = new TreeSet<>(group.wanted());
+        all.addAll(group.voters());
+        all.addAll(group.learners());
+        Map<Integer, ReplicaRole> roles = new TreeMap<>();
+        for (int nodeId : all) {
+            boolean votes = group.voters().contains(nodeId);
+            ReplicaRole absent = group.learners().contains(nodeId) ? ReplicaRole.LEARNER : ReplicaRole.WANTED;
+            ReplicaRole present = group.wanted().contains(nodeId) ? ReplicaRole.VOTER : ReplicaRole.LEAVING;
+            roles.put(nodeId, votes ? present : absent);
+        }
+        return roles;
+    }
+}

@@ -1,0 +1,161 @@
+package io.grape.cluster.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PlacementAction;
+import io.grape.codecs.sbe.PlacementCommandDecoder;
+import io.grape.codecs.sbe.PlacementCommandEncoder;
+import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.table.FirstTable;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.Replies;
+import io.grape.store.state.StateMachine;
+import java.util.List;
+import java.util.Objects;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Test;
+
+/** What commands about replicas make of group 0's state and of the shard table. */
+class ClusterReplicasTest {
+    private static final ShardTable TABLE = FirstTable.of(8, 2, List.of(1, 2, 3));
+
+    private final ShardRouter router = new ShardRouter(TABLE);
+    private final ClusterState cluster = new ClusterState(router);
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private long index;
+
+    private void apply(
+            PlacementAction action, int groupId, int nodeId, long version, List<Integer> nodes, ReplicaRole role) {
+        PlacementCommandEncoder command = new PlacementCommandEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .action(action)
+                .isPinned(BooleanType.FALSE)
+                .groupId(groupId)
+                .nodeId(nodeId)
+                .toNodeId(-1)
+                .configurationIndex(version);
+        PlacementCommandEncoder.NodesEncoder each = command.nodesCount(nodes.size());
+        nodes.forEach(node -> each.next().nodeId(node).role(role));
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + command.encodedLength();
+        assertThat(cluster.apply(PlacementCommandDecoder.TEMPLATE_ID, ++index, buffer, 0, length))
+                .isTrue();
+    }
+
+    private void report(int groupId, long version, Integer... voters) {
+        apply(PlacementAction.REPORT, groupId, -1, version, List.of(voters), ReplicaRole.VOTER);
+    }
+
+    private GroupReplicas group(int groupId) {
+        return Objects.requireNonNull(cluster.replicas().of(groupId));
+    }
+
+    private List<Integer> members(int groupId) {
+        return router.table().groups().stream()
+                .filter(group -> group.groupId() == groupId)
+                .map(ShardGroup::members)
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    @Test
+    void theTableNamesWhoVotesAndItsEpochRisesOnlyWithThem() {
+        report(1, 5, 3, 2, 1);
+        assertThat(router.table().epoch()).isEqualTo(TABLE.epoch());
+        apply(PlacementAction.WANT, 1, -1, 5, List.of(1, 2, 4), ReplicaRole.WANTED);
+        assertThat(router.table().epoch()).as("wanted is not yet there").isEqualTo(TABLE.epoch());
+        report(1, 6, 1, 2, 4);
+        assertThat(members(1)).containsExactly(1, 2, 4);
+        assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
+        assertThat(group(1).isSettled()).isTrue();
+    }
+
+    @Test
+    void aGroupIsInTheTableFromWhenItServesUntilItIsParked() {
+        apply(PlacementAction.CREATE_GROUP, 3, 3, 0, List.of(3), ReplicaRole.WANTED);
+        assertThat(members(3)).isEmpty();
+        report(3, 1, 3);
+        assertThat(members(3)).containsExactly(3);
+        apply(PlacementAction.RETIRE_GROUP, 3, -1, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(members(3)).containsExactly(3);
+        apply(PlacementAction.PARK_GROUP, 3, -1, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(members(3)).isEmpty();
+    }
+
+    @Test
+    void aGroupThatOwnsShardsIsNotParked() {
+        apply(PlacementAction.RETIRE_GROUP, 2, -1, 0, List.of(), ReplicaRole.WANTED);
+        apply(PlacementAction.PARK_GROUP, 2, -1, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(group(2).phase()).isEqualTo(GroupPhase.RETIRING);
+        apply(PlacementAction.RESUME_GROUP, 2, -1, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(group(2).phase()).isEqualTo(GroupPhase.SERVING);
+    }
+
+    @Test
+    void drainsAndReplicasSurviveASnapshotOfGroup0() {
+        report(1, 5, 1, 2, 3);
+        apply(PlacementAction.DRAIN, 0, 2, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(cluster.replicas().isDraining(2)).isTrue();
+        assertThat(cluster.replicas().names(3)).isTrue();
+        ClusterState loaded = new ClusterState(new ShardRouter(TABLE));
+        assertThat(loaded.hash()).isNotEqualTo(cluster.hash());
+        loaded.load(cluster.save());
+        assertThat(loaded.replicas()).isEqualTo(cluster.replicas());
+        assertThat(loaded.hash()).isEqualTo(cluster.hash());
+        apply(PlacementAction.CANCEL_DRAIN, 0, 2, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(cluster.replicas().drains()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatWasRemovedWhileItWasDrainedAndIsAddedAgainMayHoldReplicas() {
+        apply(PlacementAction.DRAIN, 0, 2, 0, List.of(), ReplicaRole.WANTED);
+        assertThat(cluster.changeNode(2, "host:2", false)).isEqualTo(ErrorCode.OK);
+        assertThat(cluster.replicas().isDraining(2))
+                .as("it was there all the time")
+                .isTrue();
+        assertThat(cluster.changeNode(2, "", true)).isEqualTo(ErrorCode.OK);
+        assertThat(cluster.replicas().isDraining(2)).isTrue();
+        assertThat(cluster.changeNode(2, "host:2", false)).isEqualTo(ErrorCode.OK);
+        assertThat(cluster.replicas().isDraining(2)).isFalse();
+    }
+
+    @Test
+    void aNodeHoldsTheGroupsThatTheTableSaysItVotesIn() {
+        HostedGroups hosted = new HostedGroups(List.of(hosted(0), hosted(1), hosted(2), hosted(3)), router, 3);
+        assertThat(hosted.holds(1)).isTrue();
+        assertThat(hosted.serves(1)).isTrue();
+        assertThat(hosted.serves(3)).as("not made yet").isFalse();
+        assertThat(hosted.holds(3)).isTrue();
+        report(1, 5, 1, 2);
+        assertThat(hosted.holds(1)).isFalse();
+        assertThat(hosted.serves(1)).isFalse();
+        assertThat(hosted.holds(0)).isTrue();
+        assertThat(hosted.serves(0)).isTrue();
+        assertThat(hosted.holds(99)).isTrue();
+        assertThat(hosted.serves(99)).isFalse();
+        HostedGroups everywhere = new HostedGroups(List.of(hosted(0), hosted(1)), router);
+        assertThat(everywhere.holds(1)).isTrue();
+        assertThat(everywhere.serves(1)).isTrue();
+    }
+
+    private static HostedGroup hosted(int groupId) {
+        Replies nobody = new Replies() {
+            @Override
+            public void written(long sessionId, long correlationId, long at, int changed, boolean duplicate) {}
+
+            @Override
+            public void refused(long sessionId, long correlationId, ErrorCode code) {}
+        };
+        return new HostedGroup(groupId, new StateMachine(NoStore::create, nobody, 10, 10), () -> 0, new GroupStatus());
+    }
+}

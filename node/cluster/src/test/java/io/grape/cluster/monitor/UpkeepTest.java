@@ -1,0 +1,74 @@
+package io.grape.cluster.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cluster.migration.HandoffMeter;
+import io.grape.cluster.rebalance.RebalanceSettings;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.health.DetectorConfig;
+import io.grape.shards.load.ShardLoad;
+import io.grape.shards.load.ShardLoad.Rates;
+import io.grape.shards.planner.UnitStats;
+import io.grape.shards.table.FirstTable;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class UpkeepTest {
+    private static final int SHARDS = 16;
+    private static final double MS = 1_000_000;
+
+    private static UnitStats stats(double cpuNs) {
+        ShardLoad[] loads = LoadSampler.nothing(SHARDS);
+        Rates rates = new Rates(1, 1, 1, cpuNs);
+        loads[3] = new ShardLoad(3, 1, rates, rates, 10, 0, 80);
+        Upkeep upkeep = new Upkeep(
+                new ShardRouter(FirstTable.of(SHARDS, 1, List.of(1, 2))),
+                PeerWatch.ofNobody(),
+                List.of(),
+                new ClusterLoads(1, SHARDS, () -> 1, () -> loads),
+                HandoffMeter.unlimited(),
+                RebalanceSettings.MANUAL,
+                0);
+        return upkeep.stats();
+    }
+
+    @Test
+    void plansHeedTheLoadOfAClusterThatWorks() {
+        assertThat(stats(50 * MS).load(3)).isEqualTo(50 * MS);
+        assertThat(stats(50 * MS).bytes(3)).isEqualTo(80);
+    }
+
+    @Test
+    void aClusterThatDoesNextToNothingIsNotRebalancedForIt() {
+        assertThat(stats(MS).load(3)).isZero();
+        assertThat(stats(MS).bytes(3)).as("known nevertheless").isEqualTo(80);
+    }
+
+    /** A dead node that was emptied is a member of group 0 until it is removed, and its group's shards must go before. */
+    @Test
+    void aSilentNodeThatHoldsNoShardsHoldsNoShardUp() {
+        ShardTable formed = FirstTable.of(SHARDS, 1, List.of(1, 2));
+        List<ShardGroup> groups = List.of(
+                new ShardGroup(0, ShardGroup.NO_LEADER, List.of(1, 2, 3)),
+                new ShardGroup(1, ShardGroup.NO_LEADER, List.of(1, 2)));
+        PeerWatch peers = new PeerWatch(() -> Set.of(3), DetectorConfig.DEFAULT, 0);
+        for (int step = 1; step <= 30; step++) {
+            peers.doWork(step * TimeUnit.MILLISECONDS.toNanos(100));
+        }
+        assertThat(peers.suspected()).containsExactly(3);
+        Upkeep upkeep = new Upkeep(
+                new ShardRouter(formed.withGroups(groups)),
+                peers,
+                List.of(),
+                ClusterLoads.none(SHARDS),
+                HandoffMeter.unlimited(),
+                RebalanceSettings.MANUAL,
+                0);
+        assertThat(upkeep.underReplicated()).as("what holds shards up").isZero();
+        assertThat(upkeep.degraded()).as("what the metric tells").isEqualTo(1);
+    }
+}

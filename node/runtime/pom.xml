@@ -1,0 +1,33 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.grape</groupId>
+        <artifactId>grape-node</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+    </parent>
+    <artifactId>grape-runtime</artifactId>
+    <name>Grape runtime</name>
+    <description>Configuration, wiring and lifecycle of a node, and the embedded API</description>
+    <dependencies>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
+        <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+        <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
+        <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    </dependencies>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
+</project>

@@ -1,0 +1,441 @@
+package io.grape.node;
+
+import com.lmax.disruptor.Sequence;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.monitor.Upkeep;
+import io.grape.cluster.monitor.UpkeepParts;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.SecuritySettings;
+import io.grape.raft.core.Formation;
+import io.grape.raft.core.NodeLife;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.membership.Membership;
+import io.grape.raft.journal.ForceAgent;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.SyncPolicy;
+import io.grape.raft.pipeline.ConsensusAgent;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.raft.pipeline.GroupTable;
+import io.grape.raft.pipeline.Handover;
+import io.grape.raft.pipeline.InboundRing;
+import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.raft.pipeline.PipelineConfig;
+import io.grape.raft.pipeline.PipelinePorts;
+import io.grape.server.AddressBook;
+import io.grape.server.ClusterNodes;
+import io.grape.server.PeerLink;
+import io.grape.server.RequestReplies;
+import io.grape.server.ingress.ChangeReader;
+import io.grape.server.ingress.InboundAgent;
+import io.grape.server.ingress.Ingress;
+import io.grape.server.ingress.LogChanges;
+import io.grape.server.ingress.RequestScope;
+import io.grape.server.metrics.GroupView;
+import io.grape.server.metrics.IngressMetrics;
+import io.grape.server.metrics.JournalView;
+import io.grape.server.metrics.ProgressTimer;
+import io.grape.server.metrics.ReplyRecorder;
+import io.grape.server.security.Authenticator;
+import io.grape.server.security.KeyAuthenticator;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.server.session.SessionManager;
+import io.grape.server.session.SessionPolicy;
+import io.grape.server.session.SessionRegistry;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.migration.HandoffLimits;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.table.FirstTable;
+import io.grape.store.CollectionStores;
+import io.grape.store.checkpoint.CheckpointResources;
+import io.grape.store.checkpoint.GroupCheckpoints;
+import io.grape.store.checkpoint.LeftReplica;
+import io.grape.store.checkpoint.LostReplica;
+import io.grape.store.digest.GroupDigests;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryContext;
+import io.grape.store.state.Activity;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateLimits;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.StoreFactory;
+import io.grape.transport.NodeTransport;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Wires a node together: the one place that knows every part.
+ *
+ * <p>What must be closed is pushed on a stack as soon as it exists, threads last, so that a start that fails half way
+ * leaves nothing behind.
+ */
+final class Assembly {
+    private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
+    private static final int INBOUND_SLOTS = 4096;
+    private static final int INBOUND_ARENA_BYTES = 16 << 20;
+    private static final int QUERY_RING_BYTES = 4 << 20;
+
+    private final NodeConfig config;
+    private final Formation formation;
+    private final NodeSeams seams;
+    private final FatalHandler fatal;
+    private final Deque<AutoCloseable> resources;
+    private final NanoClock clock;
+    private final Instruments instruments;
+    private final ShardTable firstTable;
+    private final ShardRouter router;
+    private final GroupStatus status;
+    private final Map<String, Thread> threads = new ConcurrentHashMap<>();
+    private final List<GroupDigests> digests = new ArrayList<>();
+    private final Activity activity = new Activity();
+    private final CheckpointResources checkpointResources;
+    private final List<GroupCheckpoints> groupCheckpoints = new ArrayList<>();
+    private @Nullable Path driverDirectory;
+
+    private Assembly(
+            NodeConfig config,
+            Formation formation,
+            NodeSeams seams,
+            FatalHandler fatal,
+            Deque<AutoCloseable> resources,
+            Instruments instruments) {
+        this.instruments = instruments;
+        this.formation = formation;
+        this.seams = seams;
+        this.clock = seams.clock();
+        this.config = config;
+        this.fatal = fatal;
+        this.resources = resources;
+        // A group's log begins with this one, whatever group 0 has made of it since.
+        this.firstTable = FirstTable.of(config.groups().shards(), config.groupCount(), config.founders());
+        this.router = new ShardRouter(firstTable);
+        this.checkpointResources = keep(Foundations.checkpointResources(config));
+        this.status = assemble();
+    }
+
+    /** Starts everything; what must be closed is on the stack, also when this throws. */
+    static Assembly start(
+            NodeConfig config,
+            Formation formation,
+            NodeSeams seams,
+            FatalHandler fatal,
+            Deque<AutoCloseable> resources,
+            Instruments instruments) {
+        return new Assembly(config, formation, seams, fatal, resources, instruments);
+    }
+
+    /** Returns the consensus state of group 0 for other threads. */
+    GroupStatus status() {
+        return status;
+    }
+
+    /** Returns the checkpoints of the node's groups, by ascending group id. */
+    List<GroupCheckpoints> checkpoints() {
+        return List.copyOf(groupCheckpoints);
+    }
+
+    private GroupStatus assemble() {
+        DataDirectory data = keep(DataDirectory.open(
+                config.dataDirectory(),
+                config.nodeId(),
+                new DataDirectory.Shape(config.groups().shards(), config.groupCount())));
+        // Sockets and the driver need nothing of the disk, and clients wait for both.
+        OpeningStreams streams = keep(OpeningStreams.begin(
+                "grape-" + config.nodeId() + "-open-streams", () -> Foundations.openTransport(config, seams)));
+        CollectionStores stores = Foundations.stores(config, data, instruments.budget(), activity);
+        Journal journal = keep(Foundations.journal(config, data, seams.files()));
+        // A clean stop leaves nothing to the operating system, whatever the policy: this runs before the journal
+        // closes.
+        resources.push(journal::force);
+        SessionRegistry registry = new SessionRegistry(instruments.requests());
+        List<GroupParts> parts = openGroups(data, stores, registry, journal);
+        NodeTransport transport = streams.await();
+        driverDirectory = transport.aeronDirectory();
+        InboundRing inbound = new InboundRing(INBOUND_SLOTS, INBOUND_ARENA_BYTES);
+        OneToOneRingBuffer queries = new OneToOneRingBuffer(
+                new UnsafeBuffer(ByteBuffer.allocateDirect(QUERY_RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
+        keep(stores).started(() -> groupCheckpoints.forEach(GroupCheckpoints::verifyInBackground));
+        ForceAgent force = new ForceAgent(journal, clock::nanoTime, instruments.forceListener());
+        ClusterNodes nodes = clusterNodes(parts.getFirst());
+        GroupTable table = GroupTable.of(
+                journal, rafts(parts), parts.stream().map(GroupParts::applied).toList());
+        AddressBook addresses = AddressBook.of(config.nodeId(), nodes, table, clock.nanoTime());
+        PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
+        PipelinePorts ports = new PipelinePorts(link, new RequestReplies(replies(registry), queries), clock);
+        ConsensusAgent consensus = new ConsensusAgent(
+                table, journal, inbound, durablePosition(journal, force), ports, PipelineConfig.defaults());
+        boolean isNew = journal.group(HostedGroups.METADATA).lastIndex() == 0;
+        consensus.placement().takeGroupsOnce(isNew ? () -> true : stores.expectSearches());
+        HostedGroups groups = hosted(parts, table);
+        SessionManager sessions = new SessionManager(
+                transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
+        UpkeepParts upkeep = UpkeepParts.of(config, watched(groups, table), clock);
+        RequestScope scope = scope(journal, parts, upkeep.upkeep());
+        ReplicaParts replicas = ReplicaParts.of(config, parts, groups, clusterState(parts.getFirst()), inbound, clock);
+        InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
+                .agent(replicas.requests(replies(registry)), HandoffLimits.DEFAULT, link);
+        link.chunksGoTo(ingress::onChunk);
+        ProgressTimer progress = instruments.progress(views(parts, table), table.visited(), groups::serves);
+        NodeThreads waiting = waiting(transport, consensus, journal, force);
+        waiting.queryWhen(() -> queries.size() > 0);
+        stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
+        run(
+                NodeThreads.watching(upkeep.agent(), instruments.budget().disk(), threads::get),
+                NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
+        run(force, waiting.force());
+        run(GroupParts.applySide(parts, table, clock), waiting.apply());
+        QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
+        run(new NodeThreads.Searching(query), waiting.query());
+        List<Agent> followers = List.of(
+                progress,
+                JournalMaintenance.of(journal, table),
+                instruments.counters(journal, registry, transport, clock));
+        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, consensus));
+        pipeline.add(waiting.applyAlarm(table, ingress::reads, clock));
+        pipeline.add(new AfterWrites(followers, journal::writtenPosition, clock));
+        pipeline.add(GroupParts.compaction(parts, clock));
+        pipeline.addAll(replicas.agents(consensus, link));
+        pipeline.add(new ActivityWatch(activity, journal::writtenPosition, query::searched, clock));
+        run(NodeThreads.together("pipeline", pipeline), waiting.pipeline());
+        resources.push(() -> handOver(consensus.handover()));
+        instruments.add(new Instruments.Parts(
+                List.of(new JournalView(0, journal.counters(), consensus.counters(), instruments.forces())),
+                ingressMetrics(registry, sessions, ingress, transport),
+                new RoutedShards(groups, clusterState(parts.getFirst()), upkeep.upkeep())));
+        return consensus.status();
+    }
+
+    private UpkeepParts.Watched watched(HostedGroups groups, GroupTable table) {
+        return new UpkeepParts.Watched(groups, table::leaderChanges, digests, instruments.requests(), threads::get);
+    }
+
+    private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
+        NodeThreads waiting = new NodeThreads(config.aeron().idle(), transport, config.syncPolicy());
+        waiting.forceWhen(() -> isForced() && journal.writtenPosition() > force.durablePosition());
+        waiting.sleepWhen(consensus::allRest, consensus.sleepNs());
+        return waiting;
+    }
+
+    private static List<RaftGroup> rafts(List<GroupParts> parts) {
+        return parts.stream().map(GroupParts::raft).toList();
+    }
+
+    /**
+     * Makes a group's state machine.
+     *
+     * @param applied of the thread that applies the entries of all groups
+     */
+    private StateMachine stateMachine(
+            int groupId, CollectionStores stores, SessionRegistry registry, ReplyRecorder applied) {
+        boolean isMetadata = groupId == HostedGroups.METADATA;
+        StoreFactory factory = stores.ofGroup(groupId);
+        return keep(new StateMachine(
+                isMetadata ? NoStore::create : factory,
+                new ReplyPublisher(registry, groupId, () -> router.table().epoch(), applied),
+                StateLimits.FIRST.maxClients(),
+                StateLimits.FIRST.maxCollections(),
+                isMetadata ? new ClusterState(router) : UpkeepParts.ownedShards(groupId, firstTable, digests)));
+    }
+
+    private static List<GroupView> views(List<GroupParts> parts, GroupTable table) {
+        List<GroupView> views = new ArrayList<>();
+        for (int slot = 0; slot < parts.size(); slot++) {
+            views.add(parts.get(slot).view(table.at(slot)));
+        }
+        return views;
+    }
+
+    private List<GroupParts> openGroups(
+            DataDirectory data, CollectionStores stores, SessionRegistry registry, Journal journal) {
+        ReplyRecorder applied = instruments.requests().newRecorder();
+        NodeLife life = Foundations.life(config, data, formation);
+        List<GroupParts> parts = new ArrayList<>();
+        for (int groupId = 0; groupId <= config.groupCapacity(); groupId++) {
+            StateMachine state = stateMachine(groupId, stores, registry, applied);
+            GroupCheckpoints.Setup setup = checkpointSetup(groupId, data, state, stores, journal);
+            GroupReplicas told = groupId == HostedGroups.METADATA
+                    ? null
+                    : clusterState(parts.getFirst()).replicas().of(groupId);
+            LostReplica.refuse(setup, told, config.nodeId());
+            boolean hasLeft = LeftReplica.removeIfLeft(setup, told, config.nodeId());
+            parts.add(openGroup(groupId, setup, life));
+            if (hasLeft) {
+                parts.getLast().checkpoints().left();
+            }
+        }
+        return parts;
+    }
+
+    private GroupParts openGroup(int groupId, GroupCheckpoints.Setup setup, NodeLife life) {
+        GroupCheckpoints checkpoints = openCheckpoints(setup);
+        if (groupId > config.groupCount()) {
+            // A backup names every group that the table names: one that is made later must not be without a checkpoint.
+            checkpoints.request();
+        }
+        return new GroupParts(
+                setup.machine(),
+                checkpoints,
+                new Sequence(checkpoints.recoveredIndex()),
+                Foundations.raftGroup(config, groupId, setup.log(), checkpoints.snapshots(), life, clock.nanoTime()));
+    }
+
+    private ClusterNodes clusterNodes(GroupParts metadata) {
+        return new ClusterNodes(config, clusterState(metadata));
+    }
+
+    private static ClusterState clusterState(GroupParts metadata) {
+        if (metadata.state().commands() instanceof ClusterState cluster) {
+            return cluster;
+        }
+        throw new IllegalStateException("group " + metadata.groupId() + " is not the metadata group");
+    }
+
+    private static IngressMetrics ingressMetrics(
+            SessionRegistry registry, SessionManager sessions, InboundAgent ingress, NodeTransport transport) {
+        return new IngressMetrics(
+                registry::size,
+                sessions::refusedConnects,
+                sessions::failedAuthentications,
+                ingress::unknownSessions,
+                ingress::malformed,
+                ingress::ringFull,
+                transport::oversizedRequests,
+                transport::unauthenticatedPeerFrames,
+                transport::refusedPeerProofs,
+                ingress.lookups());
+    }
+
+    private ReplyPublisher replies(SessionRegistry registry) {
+        return new ReplyPublisher(
+                registry, HostedGroups.METADATA, () -> router.table().epoch());
+    }
+
+    private RequestScope scope(Journal journal, List<GroupParts> parts, Upkeep upkeep) {
+        List<ChangeReader> changes = new ArrayList<>();
+        LogChanges.Page page = new LogChanges.Page();
+        for (int groupId = 0; groupId < parts.size(); groupId++) {
+            GroupParts part = parts.get(groupId);
+            changes.add(new LogChanges(journal.group(groupId), part.state().effects(), part.applied()::get, page));
+        }
+        return new RequestScope(
+                config.limits(),
+                config.limits().inFlightBytes(),
+                config.timing().clientExpiryMs(),
+                changes::get,
+                router -> upkeep);
+    }
+
+    private HostedGroups hosted(List<GroupParts> parts, GroupTable table) {
+        List<HostedGroup> hosted = new ArrayList<>();
+        for (int slot = 0; slot < parts.size(); slot++) {
+            hosted.add(parts.get(slot).hosted(table.at(slot)));
+        }
+        return new HostedGroups(hosted, router, config.nodeId());
+    }
+
+    private GroupCheckpoints openCheckpoints(GroupCheckpoints.Setup setup) {
+        GroupCheckpoints opened = keep(GroupCheckpoints.open(setup));
+        groupCheckpoints.add(opened);
+        return opened;
+    }
+
+    private GroupCheckpoints.Setup checkpointSetup(
+            int groupId, DataDirectory data, StateMachine state, CollectionStores stores, Journal journal) {
+        return new GroupCheckpoints.Setup(
+                new GroupCheckpoints.Directories(data.checkpoints(groupId), data.collections(groupId)),
+                state,
+                stores,
+                journal,
+                journal.group(groupId),
+                Membership.ofVoters(Foundations.voters(config, groupId)),
+                new GroupCheckpoints.Settings(
+                        Foundations.checkpointPolicy(config, groupId),
+                        checkpointResources,
+                        journal.isForRepair(),
+                        clock,
+                        fatal::stop,
+                        step -> Instruments.record(groupId, step),
+                        "grape-" + config.nodeId() + "-checkpoint-" + groupId));
+    }
+
+    private QueryContext queryContext(HostedGroups groups) {
+        return new QueryContext(
+                Foundations.identity(config),
+                groups,
+                config.limits(),
+                config.limits().maxMessageLength());
+    }
+
+    /** Only {@code force} makes a reply wait for the disk; the others count what is written. */
+    private LongSupplier durablePosition(Journal journal, ForceAgent force) {
+        return isForced() ? force::durablePosition : journal::writtenPosition;
+    }
+
+    private boolean isForced() {
+        return config.syncPolicy() == SyncPolicy.FORCE;
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private void run(Agent agent, IdleStrategy idle) {
+        AgentRunner runner = new AgentRunner(idle, fatal, null, agent);
+        AgentRunner.startOnThread(runner, work -> {
+            Thread thread = NodeThreads.thread(config, agent, work, idle);
+            thread.setUncaughtExceptionHandler((_, thrown) -> fatal.stop(thrown));
+            threads.put(agent.roleName(), thread);
+            return thread;
+        });
+        resources.push(() -> NodeThreads.end(runner, idle));
+    }
+
+    Path driverDirectory() {
+        return Objects.requireNonNull(driverDirectory, "the node has no transport yet");
+    }
+
+    /** Stops leading before the threads stop, so that clients see no election timeout; waits no longer than two of them. */
+    private void handOver(Handover handover) {
+        if (fatal.failure() != null) {
+            return;
+        }
+        handover.request();
+        try {
+            if (!handover.await(
+                    TimeUnit.MILLISECONDS.toNanos(2L * config.timing().electionTimeoutMs()))) {
+                LOG.warn("node={} stops as leader: no other member took over in time", config.nodeId());
+            }
+        } catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private SessionPolicy sessionPolicy() {
+        SecuritySettings security = config.operation().security();
+        Path keysFile = security.keysFile();
+        Authenticator authenticator = keysFile == null ? Authenticator.NONE : keep(KeyAuthenticator.open(keysFile));
+        return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond());
+    }
+}

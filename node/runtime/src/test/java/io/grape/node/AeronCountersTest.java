@@ -1,0 +1,62 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.aeron.Aeron;
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfig;
+import io.grape.server.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What AeronStat would show of a node. */
+class AeronCountersTest {
+    @TempDir
+    private Path directory;
+
+    private static Map<String, Long> counters(Aeron aeron) {
+        Map<String, Long> all = new TreeMap<>();
+        aeron.countersReader().forEach((id, typeId, key, label) -> {
+            if (label.startsWith("grape ")) {
+                all.put(typeId + " " + label, aeron.countersReader().getCounterValue(id));
+            }
+        });
+        return all;
+    }
+
+    @Test
+    void theDriverOfANodeCountsWhatItsGroupsDo() {
+        int port = TestPorts.free();
+        try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory, port));
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port));
+                Aeron aeron = Aeron.connect(new Aeron.Context()
+                        .aeronDirectoryName(node.driverDirectory().toString()))) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.DOT);
+            long index = client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
+                    .position()
+                    .index();
+            Await.until("the counters follow", Duration.ofSeconds(30), () -> {
+                Map<String, Long> all = counters(aeron);
+                return all.getOrDefault("9415 grape 0 group 1 applied", 0L) >= index
+                        && all.getOrDefault("9422 grape 0 sessions", 0L) == 1;
+            });
+            Map<String, Long> all = counters(aeron);
+            assertThat(all)
+                    .containsEntry("9410 grape 0 group 0 leader", 0L)
+                    .containsEntry("9410 grape 0 group 1 leader", 0L)
+                    .containsKeys("9411 grape 0 group 1 term", "9412 grape 0 group 1 last", "9421 grape 0 in flight");
+            assertThat(all.get("9413 grape 0 group 1 durable")).isGreaterThanOrEqualTo(index);
+            assertThat(all.get("9414 grape 0 group 1 commit")).isGreaterThanOrEqualTo(index);
+            assertThat(all.get("9420 grape 0 batches")).isPositive();
+        }
+    }
+}

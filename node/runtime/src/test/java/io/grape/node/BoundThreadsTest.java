@@ -1,0 +1,85 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.server.TestPorts;
+import io.grape.vectors.priority.Processors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BoundThreadsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theThreadsThatAreNamedRunOnTheirProcessorsAndNoOthersDo() {
+        List<Integer> allowed = Processors.allowed();
+        assumeTrue(allowed.size() > 1);
+        int first = allowed.getFirst();
+        int last = allowed.getLast();
+
+        try (GrapeNode node = GrapeNode.launch(
+                config("{pipeline: %d, force: %d, apply: %d, query: %d}".formatted(last, last, first, first)))) {
+            Await.until("a leader", PATIENCE, () -> node.leaderNodeId() == 0);
+            Await.until(
+                    "these threads to be bound, and no others",
+                    PATIENCE,
+                    () -> boundTo(last).equals(List.of("grape-force-0", "pipeline"))
+                            && boundTo(first).equals(List.of("apply", "query")));
+        }
+    }
+
+    @Test
+    void aProcessorThatIsNotThereIsRefusedBeforeAnythingIsMade() {
+        assertThatThrownBy(() -> GrapeNode.launch(config("{apply: 100000}")))
+                .isInstanceOfSatisfying(
+                        GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
+                .hasMessageContaining("threads.processors: {apply=100000}, but this ");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private NodeConfig config(String processors) {
+        return NodeConfigFile.single(
+                directory,
+                TestPorts.free(),
+                Map.of("GRAPE_THREADS_PROCESSORS", processors, "GRAPE_HTTP_ENABLED", "false"));
+    }
+
+    /** Returns the names of the threads of this process that may run on one processor only, sorted. */
+    private static List<String> boundTo(int processor) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+            return threads.map(BoundThreadsTest::status)
+                    .filter(status -> status.contains("Cpus_allowed_list:\t" + processor))
+                    .map(status -> status.getFirst().replace("Name:\t", ""))
+                    .sorted()
+                    .toList();
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static List<String> status(Path thread) {
+        try {
+            return Files.readAllLines(thread.resolve("status"));
+        } catch (IOException endedMeanwhile) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.cluster.MemberConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.OperationSettings;
+import io.grape.node.config.SecuritySettings;
+import io.grape.server.TestPorts;
+import io.grape.server.http.HttpSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes of which one comes back with another secret. */
+class ClusterSecretTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path directory;
+
+    private final List<MemberConfig> members = new ArrayList<>();
+
+    private GrapeNode launch(int nodeId, String secret) throws IOException {
+        Path file = Files.writeString(directory.resolve("secret-" + nodeId), secret + "\n");
+        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        return GrapeNode.launch(new NodeConfig(
+                nodeId,
+                members,
+                usual.dataDirectory(),
+                usual.syncPolicy(),
+                usual.timing(),
+                usual.journal(),
+                usual.aeron(),
+                usual.limits(),
+                usual.groups(),
+                usual.index(),
+                new OperationSettings(HttpSettings.none(), new SecuritySettings(null, 10, file, false))));
+    }
+
+    @Test
+    void aMajorityThatKnowsTheSecretServesAndWhoComesBackWithAnotherIsNotHeard() throws IOException {
+        for (int nodeId = 0; nodeId < 3; nodeId++) {
+            members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free()));
+        }
+        String secret = "the nodes of this cluster know this text";
+        try (GrapeNode one = launch(0, secret);
+                GrapeNode two = launch(1, secret);
+                GrapeClient client = connectTo(2)) {
+            // A new cluster forms only when every first member was heard.
+            try (GrapeNode three = launch(2, secret)) {
+                assertThat(three.config().nodeId()).isEqualTo(2);
+                CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+                assertThat(client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
+                                .changed())
+                        .isOne();
+            }
+            try (GrapeNode stranger = launch(2, secret.toUpperCase(Locale.ROOT))) {
+                CollectionInfo points = client.collection("points");
+                for (int id = 2; id < 20; id++) {
+                    client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
+                }
+                assertThat(client.collection("points").points()).isEqualTo(19);
+                assertThat(one.leaderNodeId()).isEqualTo(two.leaderNodeId()).isIn(0, 1);
+                assertThat(stranger.leaderNodeId()).as("it hears of nobody").isNegative();
+            }
+        }
+    }
+
+    private GrapeClient connectTo(int nodes) {
+        return GrapeClient.connect(ClientConfig.builder()
+                .endpoints(members.subList(0, nodes).stream()
+                        .map(MemberConfig::endpoint)
+                        .toList())
+                .connectTimeout(PATIENCE)
+                .requestTimeout(PATIENCE)
+                .build());
+    }
+
+    @Test
+    void aSecretThatCannotBeReadOrIsShortKeepsTheNodeFromStarting() {
+        members.add(new MemberConfig(0, "localhost:" + TestPorts.free()));
+        assertThatThrownBy(() -> launch(0, "short"))
+                .isInstanceOf(GrapeException.class)
+                .hasMessageContaining("at least 32");
+    }
+}

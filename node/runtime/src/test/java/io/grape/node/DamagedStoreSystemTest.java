@@ -1,0 +1,107 @@
+package io.grape.node;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.store.checkpoint.CheckpointCounters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes of this process on loopback; the files of one of them are damaged while it is away. */
+class DamagedStoreSystemTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int POINTS = 1_500;
+    private static final int DIMENSION = 16;
+
+    @TempDir
+    private Path directory;
+
+    private TestNodes nodes;
+
+    @BeforeEach
+    void prepare() {
+        nodes = new TestNodes(directory, new CheckpointSettings(200, 1024, 300, 50, 256));
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.close();
+    }
+
+    @Test
+    @DisplayName(
+            "aNodeWithDamagedFilesTakesItsStateFromTheOthers (N=3, segment, manifest of a data group, manifest of group 0)")
+    void aNodeWithDamagedFilesTakesItsStateFromTheOthers() throws IOException {
+        nodes.startAll();
+        try (GrapeClient client = nodes.connect(PATIENCE)) {
+            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            write(client, points, 0, POINTS);
+            int damaged = 2;
+            // A log that still holds everything is replayed, and nothing comes from the others.
+            CheckpointCounters before = nodes.node(damaged).checkpointCounters(1);
+            Await.until("a checkpoint", PATIENCE, () -> before.taken() > 0);
+            write(client, points, 0, 500);
+            for (String kind : List.of("segment-0", "checkpoints/1", "checkpoints/0")) {
+                nodes.stop(damaged);
+                write(client, points, 0, 20);
+                damage(damaged, kind);
+                nodes.start(damaged);
+                if (kind.equals("checkpoints/0")) {
+                    // Its log is short and holds everything.
+                    continue;
+                }
+                CheckpointCounters counters = nodes.node(damaged).checkpointCounters(1);
+                Await.until("the repair after damage of " + kind, PATIENCE, () -> counters.installed() > 0);
+                Await.until("the end of the repair", PATIENCE, () -> !counters.isUnderRepair());
+            }
+            // It counts again: with another one away it is half of the majority.
+            nodes.stop(3);
+            write(client, points, POINTS, POINTS + 20);
+            for (int id = 0; id < POINTS + 20; id += 7) {
+                int wanted = id;
+                Await.until("point " + id + " at the repaired node", PATIENCE, () -> holds(client, points, wanted));
+            }
+        }
+    }
+
+    private void damage(int nodeId, String kind) throws IOException {
+        Path home = nodes.directoryOf(nodeId);
+        try (Stream<Path> all = Files.walk(home)) {
+            Path file = all.filter(Files::isRegularFile)
+                    .filter(path -> path.toString().contains(kind))
+                    .max(java.util.Comparator.naturalOrder())
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[3] ^= 4;
+            Files.write(file, bytes);
+        }
+    }
+
+    private static boolean holds(GrapeClient client, CollectionInfo points, int id) {
+        return client.node(2).get(points, new long[] {id}, true).points().size() == 1;
+    }
+
+    private static void write(GrapeClient client, CollectionInfo points, int from, int to) {
+        for (int id = from; id < to; id += 5) {
+            PointBatch batch = new PointBatch(DIMENSION);
+            for (int i = id; i < Math.min(to, id + 5); i++) {
+                float[] vector = new float[DIMENSION];
+                vector[0] = i;
+                batch.add(i, vector);
+            }
+            client.upsert(points, batch);
+        }
+    }
+}

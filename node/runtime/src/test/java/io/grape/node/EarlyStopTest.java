@@ -1,0 +1,53 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.sbe.Metric;
+import io.grape.platform.JavaCommand;
+import io.grape.store.CollectionStores;
+import io.grape.store.config.IndexSettings;
+import io.grape.store.state.Activity;
+import io.grape.store.state.NodeBudget;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that is told to stop soon after its start applies entries in a JVM that is shutting down. Found by chaos, seed 2. */
+@Timeout(120)
+class EarlyStopTest {
+    private static final String MADE = "the store was made";
+    private static final long BUDGET_BYTES = 64L << 20;
+
+    @Test
+    void theFirstStoreOfAProcessCanBeMadeWhileThatEnds(@TempDir Path directory) throws IOException {
+        Process process = new ProcessBuilder(
+                        JavaCommand.of(Child.class.getName(), List.of("-Xmx128m", "-Dstores=" + directory)))
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader lines = process.inputReader()) {
+            assertThat(lines.lines()).contains(MADE);
+        }
+    }
+
+    static final class Child {
+        private Child() {}
+
+        public static void main(String[] arguments) {
+            CollectionStores stores = new CollectionStores(
+                    Path.of(System.getProperty("stores")),
+                    BUDGET_BYTES,
+                    new NodeBudget(BUDGET_BYTES),
+                    IndexSettings.defaults(),
+                    new Activity());
+            stores.start();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                stores.ofGroup(1).create(1, 2, Metric.DOT).close();
+                System.out.println(MADE);
+            }));
+        }
+    }
+}

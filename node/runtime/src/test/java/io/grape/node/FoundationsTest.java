@@ -1,0 +1,69 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.raft.core.RaftTiming;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FoundationsTest {
+    private static final long MS = 1_000_000;
+
+    @TempDir
+    Path directory;
+
+    private RaftTiming timingOf(String yaml) throws IOException {
+        Path file = Files.writeString(directory.resolve("node.yaml"), yaml);
+        return Foundations.raftTiming(NodeConfigFile.load(file));
+    }
+
+    @Test
+    void whatTheFileSaysOfConsensusReachesTheCore() throws IOException {
+        RaftTiming timing =
+                timingOf("raft: {heartbeat-ms: 20, election-timeout-ms: 300, election-priority: 30, lease-percent: 80,"
+                        + " commit-delay-ms: 5}");
+        assertThat(timing.heartbeatIntervalNs()).isEqualTo(20 * MS);
+        assertThat(timing.electionTimeoutNs()).isEqualTo(300 * MS);
+        assertThat(timing.electionDelayNs()).as("70 of 100 of a timeout").isEqualTo(210 * MS);
+        assertThat(timing.leaseNs()).isEqualTo(240 * MS);
+        assertThat(timing.commitDelayNs()).isEqualTo(5 * MS);
+    }
+
+    @Test
+    void byDefaultNobodyHoldsBackAndNobodyReadsByLease() throws IOException {
+        RaftTiming timing = timingOf("node: {id: 0}");
+        assertThat(timing.electionDelayNs()).isZero();
+        assertThat(timing.leaseNs()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 400, 100", "50, 300, 75", "50, 200, 50", "50, 5000, 100"})
+    void aNodeThatRestsSpeaksFourTimesATimeoutWithinOneAndTwoHeartbeats(int heartbeatMs, int timeoutMs, int everyMs)
+            throws IOException {
+        RaftTiming timing =
+                timingOf("raft: {heartbeat-ms: %d, election-timeout-ms: %d}".formatted(heartbeatMs, timeoutMs));
+
+        assertThat(timing.livenessIntervalNs()).isEqualTo(everyMs * MS);
+    }
+
+    @Test
+    void noTwoGroupsComeToTheirCheckpointsTogether() {
+        NodeConfig config = NodeConfig.single(directory, 9);
+        List<CheckpointPolicy> policies = IntStream.rangeClosed(1, 1024)
+                .mapToObj(groupId -> Foundations.checkpointPolicy(config, groupId))
+                .toList();
+
+        assertThat(policies).extracting(CheckpointPolicy::intervalNs).doesNotHaveDuplicates();
+        assertThat(policies).extracting(CheckpointPolicy::journalBytes).doesNotHaveDuplicates();
+    }
+}

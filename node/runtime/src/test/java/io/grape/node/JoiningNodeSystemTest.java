@@ -1,0 +1,173 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
+import io.grape.cluster.MemberConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfig;
+import io.grape.server.TestPorts;
+import io.grape.store.checkpoint.CheckpointCounters;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node joins a cluster of which it knows one member only. */
+class JoiningNodeSystemTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path directory;
+
+    private final List<MemberConfig> members = new ArrayList<>();
+    private final Map<Integer, GrapeNode> running = new TreeMap<>();
+
+    @AfterEach
+    void closeAll() {
+        running.values().forEach(GrapeNode::close);
+    }
+
+    private void launch(int nodeId) {
+        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        List<MemberConfig> known = nodeId == 0 ? List.of(members.get(0)) : List.of(members.get(0), members.get(nodeId));
+        running.put(
+                nodeId,
+                GrapeNode.launch(new NodeConfig(
+                        nodeId,
+                        known,
+                        usual.dataDirectory(),
+                        usual.syncPolicy(),
+                        usual.timing(),
+                        usual.journal(),
+                        usual.aeron(),
+                        usual.limits(),
+                        usual.groups(),
+                        usual.index(),
+                        usual.operation())));
+    }
+
+    private GrapeClient connect(int... nodeIds) {
+        ClientConfig.Builder config = ClientConfig.builder().requestTimeout(Duration.ofSeconds(30));
+        for (int nodeId : nodeIds) {
+            config.endpoint(members.get(nodeId).endpoint());
+        }
+        return GrapeClient.connect(config.build());
+    }
+
+    private void join(GrapeClient client, int nodeId) {
+        client.admin().addNode(nodeId, members.get(nodeId).endpoint());
+        launch(nodeId);
+        Await.until("node " + nodeId + " to hold what group 0 says", PATIENCE, () -> {
+            try {
+                ReplicaPlacement placement = client.admin().placement();
+                return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
+            } catch (GrapeException notNow) {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aNodeAnswersALeaderThatItsConfigurationDoesNotName() {
+        for (int nodeId = 0; nodeId < 4; nodeId++) {
+            members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));
+        }
+        launch(0);
+        try (GrapeClient client = connect(0)) {
+            join(client, 1);
+            join(client, 2);
+        }
+        running.remove(0).close();
+        Await.until("a leader without node 0", PATIENCE, () -> running.get(1).leaderNodeId() > 0);
+        launch(0);
+        try (GrapeClient client = connect(0, 1, 2)) {
+            join(client, 3);
+        }
+    }
+
+    @Test
+    void aClusterIsNotSettledWhileANodeThatWasAddedHasNoVoteInGroupZero() {
+        members.add(new MemberConfig(0, "localhost:" + TestPorts.free(), false));
+        launch(0);
+        try (GrapeClient client = connect(0)) {
+            Await.until(
+                    "a settled node", PATIENCE, () -> client.admin().placement().isSettled());
+            client.admin().addNode(1, "localhost:" + TestPorts.free());
+            ReplicaPlacement placement = client.admin().placement();
+            assertThat(placement.isSettled()).isFalse();
+            assertThat(placement.metadata())
+                    .extracting(ReplicaPlacement.Replica::nodeId)
+                    .containsExactly(0, 1);
+        }
+    }
+
+    /** Its own configuration names nobody else, and need not. */
+    @Test
+    void aNodeThatBeganAloneIsRepairedByThoseThatCameLater() throws IOException {
+        for (int nodeId = 0; nodeId < 3; nodeId++) {
+            members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));
+        }
+        launch(0);
+        long[] ids = LongStream.range(0, 100).toArray();
+        try (GrapeClient client = connect(0)) {
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            PointBatch batch = new PointBatch(1);
+            for (long id : ids) {
+                batch.add(id, new float[] {id});
+            }
+            client.upsert(points, batch);
+            join(client, 1);
+            join(client, 2);
+        }
+        running.remove(0).close();
+        damageFirstRecord(directory.resolve("n0").resolve("journal"));
+        launch(0);
+        for (int groupId = 0; groupId <= 1; groupId++) {
+            CheckpointCounters group = running.get(0).checkpointCounters(groupId);
+            Await.until("the repair of group " + groupId, PATIENCE, () -> !group.isUnderRepair());
+        }
+        try (GrapeClient client = connect(0, 1, 2)) {
+            CollectionInfo points = client.collection("points");
+            running.remove(1).close();
+            assertThat(client.get(points, ids, false, Consistency.LINEARIZABLE).presentCount())
+                    .as("with node 1 away node 0 is half of the majority")
+                    .isEqualTo(ids.length);
+        }
+    }
+
+    private static void damageFirstRecord(Path journal) throws IOException {
+        try (Stream<Path> files = Files.list(journal)) {
+            Path first = files.filter(file -> file.toString().endsWith(".journal"))
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+            try (FileChannel channel = FileChannel.open(first, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                // Behind the header of the segment and that of the batch.
+                ByteBuffer bytes = ByteBuffer.allocate(1);
+                channel.read(bytes, 64 + 56 + 12);
+                bytes.put(0, (byte) (bytes.get(0) ^ 4)).rewind();
+                channel.write(bytes, 64 + 56 + 12);
+            }
+        }
+    }
+}

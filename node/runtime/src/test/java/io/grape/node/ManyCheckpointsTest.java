@@ -1,0 +1,66 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.store.config.NodeLimits;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that stops takes a checkpoint of each group, all at the same moment. */
+class ManyCheckpointsTest {
+    private static final int GROUPS = 32;
+    private static final int POINTS = 500;
+
+    /** Little in flight: each group keeps room for that in its part of the budget. */
+    private static final NodeLimits LIMITS =
+            new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 16, 256 << 10, 8L << 30, 32L << 30);
+
+    @Test
+    void checkpointsTakeNeitherAThreadNorABufferForEachGroup(@TempDir Path directory) {
+        TestNode place = new TestNode(directory, 64, GROUPS, LIMITS);
+        CollectionInfo points;
+        long threads;
+        long mib;
+        try (GrapeNode _ = place.launchToLead();
+                GrapeClient client = place.connect()) {
+            points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            PointBatch batch = new PointBatch(1);
+            for (int id = 0; id < POINTS; id++) {
+                batch.add(id, new float[] {id});
+            }
+            assertThat(client.upsert(points, batch).positions()).hasSize(GROUPS);
+            threads = startedThreads();
+            mib = directMib();
+        }
+
+        SoftAssertions.assertSoftly(softly -> {
+            softly.assertThat(startedThreads() - threads).as("threads").isLessThan(GROUPS / 2);
+            softly.assertThat(directMib() - mib).as("MiB").isLessThan(GROUPS / 2);
+        });
+        try (GrapeNode _ = place.launchToLead();
+                GrapeClient client = place.connect()) {
+            assertThat(client.on(points).count(Consistency.LINEARIZABLE).points())
+                    .isEqualTo(POINTS);
+        }
+    }
+
+    private static long startedThreads() {
+        return ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
+    }
+
+    private static long directMib() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(pool -> pool.getMemoryUsed() >> 20)
+                .sum();
+    }
+}

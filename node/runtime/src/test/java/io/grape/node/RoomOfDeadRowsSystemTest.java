@@ -1,0 +1,125 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.OperationSettings;
+import io.grape.server.TestPorts;
+import io.grape.server.http.HttpSettings;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Points that are written again and again take the room of one copy in the end, and are there all the while. */
+class RoomOfDeadRowsSystemTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int POINTS = 500;
+    private static final int ROUNDS = 50;
+    /** Written while the room is given back; their dead rows may stay. */
+    private static final int MORE_ROUNDS = 20;
+
+    private static final long[] IDS = LongStream.range(0, POINTS).toArray();
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final int port = TestPorts.free();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theRoomOfReplacedPointsIsGivenBackWhileTheyAreWrittenAndRead() throws Exception {
+        NodeConfig config = NodeConfig.single(directory, port)
+                .with(new OperationSettings(new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null)));
+        int round = 0;
+        try (GrapeNode node = GrapeNode.launch(config);
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
+            CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            for (; round < ROUNDS; round++) {
+                write(client, points, round);
+            }
+            int[] last = {round};
+            Await.until("fewer dead rows", PATIENCE, () -> {
+                if (last[0] < ROUNDS + MORE_ROUNDS) {
+                    write(client, points, last[0]++);
+                }
+                assertHolds(client, points, last[0] - 1);
+                return deadRows(node) < ROUNDS * POINTS / 2;
+            });
+            round = last[0] - 1;
+            Await.until("one store", PATIENCE, () -> stores().size() == 1);
+            assertThat(stores().getFirst()).contains("~");
+            assertHolds(client, points, round);
+        }
+        try (GrapeNode again = GrapeNode.launch(config);
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
+            assertThat(again.config().nodeId()).isZero();
+            CollectionInfo points = client.collection("points");
+            assertHolds(client, points, round);
+            write(client, points, round + 1);
+            assertHolds(client, points, round + 1);
+        }
+    }
+
+    private static void write(GrapeClient client, CollectionInfo points, int round) {
+        PointBatch batch = new PointBatch(2);
+        for (long id : IDS) {
+            batch.add(id, new float[] {id, round});
+        }
+        assertThat(client.upsert(points, batch).changed()).isEqualTo(POINTS);
+    }
+
+    private static void assertHolds(GrapeClient client, CollectionInfo points, int round) {
+        GetResult all = client.get(points, IDS, true, Consistency.LINEARIZABLE);
+        assertThat(all.presentCount()).isEqualTo(POINTS);
+        for (int i = 0; i < POINTS; i++) {
+            assertThat(all.points().get(i).vector()).containsExactly(i, round);
+        }
+        assertThat(client.search(points, new float[] {7, round}, 1, Consistency.LINEARIZABLE)
+                        .hits()
+                        .getFirst()
+                        .id())
+                .isEqualTo(7);
+    }
+
+    private double deadRows(GrapeNode node) {
+        try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/metrics"))
+                    .build();
+            return http.send(request, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith("grape_store_deleted_rows "))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                    .sum();
+        } catch (IOException | InterruptedException ex) {
+            throw new AssertionError("no metrics", ex);
+        }
+    }
+
+    /** The directories of the stores of group 1. */
+    private List<String> stores() {
+        try (Stream<Path> all = Files.list(directory.resolve("collections").resolve("1"))) {
+            return all.map(store -> store.getFileName().toString()).toList();
+        } catch (IOException ex) {
+            throw new AssertionError("no stores", ex);
+        }
+    }
+}

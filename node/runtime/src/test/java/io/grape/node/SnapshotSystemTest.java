@@ -1,0 +1,94 @@
+package io.grape.node;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.StoredPoint;
+import io.grape.client.WriteResult;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.store.checkpoint.CheckpointCounters;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes of this process on loopback; one of them stops while the others write and compact their logs past it. */
+class SnapshotSystemTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int ENTRIES = 6_000;
+    private static final int DIMENSION = 32;
+    private static final int IN_FLIGHT = 64;
+
+    @TempDir
+    private Path directory;
+
+    private TestNodes nodes;
+
+    @BeforeEach
+    void prepare() {
+        nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256));
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.close();
+    }
+
+    @Test
+    @DisplayName("aStoppedFollowerCatchesUpBySnapshot (N=3, 6,000 entries, logs compacted past it)")
+    void aStoppedFollowerCatchesUpBySnapshot() {
+        nodes.startAll();
+        try (GrapeClient client = nodes.connect(PATIENCE)) {
+            CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            write(client, collection, 0, 100);
+            // Under load a node may not know the leader for a moment.
+            Await.until(
+                    "a leader",
+                    PATIENCE,
+                    () -> client.node(1).statusAsync(1).join().leaderNodeId() > 0);
+            int leader = client.node(1).statusAsync(1).join().leaderNodeId();
+            int follower = leader % 3 + 1;
+            nodes.stop(follower);
+            write(client, collection, 100, ENTRIES);
+            nodes.start(follower);
+            CheckpointCounters counters = nodes.node(follower).checkpointCounters(1);
+            Await.until("a snapshot at node " + follower, PATIENCE, () -> counters.installed() > 0);
+            write(client, collection, ENTRIES, ENTRIES + 50);
+            for (int id = 0; id < ENTRIES + 50; id += 37) {
+                int wanted = id;
+                Await.until(
+                        "point " + id + " at node " + follower,
+                        PATIENCE,
+                        () -> holds(client, collection, follower, wanted));
+            }
+        }
+    }
+
+    private static boolean holds(GrapeClient client, CollectionInfo collection, int nodeId, int id) {
+        GetResult got = client.node(nodeId).get(collection, new long[] {id}, true);
+        StoredPoint point = got.points().getFirst();
+        return point.isPresent() && point.vector()[0] == id;
+    }
+
+    private static void write(GrapeClient client, CollectionInfo collection, int from, int to) {
+        List<CompletableFuture<WriteResult>> answers = new ArrayList<>();
+        for (int id = from; id < to; id++) {
+            float[] vector = new float[DIMENSION];
+            vector[0] = id;
+            answers.add(client.upsertAsync(collection, new PointBatch(DIMENSION).add(id, vector)));
+            if (answers.size() == IN_FLIGHT || id == to - 1) {
+                answers.forEach(CompletableFuture::join);
+                answers.clear();
+            }
+        }
+    }
+}

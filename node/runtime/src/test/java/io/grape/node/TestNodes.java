@@ -1,0 +1,96 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.GrapeClient;
+import io.grape.cluster.MemberConfig;
+import io.grape.node.config.AeronSettings;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.JournalSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeTiming;
+import io.grape.node.config.OperationSettings;
+import io.grape.raft.journal.SyncPolicy;
+import io.grape.server.TestPorts;
+import io.grape.store.config.IndexSettings;
+import io.grape.store.config.NodeLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Three nodes of this process on loopback, with one data group, policy force, and small journal segments. One thread. */
+final class TestNodes implements AutoCloseable {
+    private static final int COUNT = 3;
+
+    private final Path directory;
+    private final CheckpointSettings checkpoints;
+    private final List<MemberConfig> members;
+    private final Map<Integer, GrapeNode> running = new TreeMap<>();
+
+    /** None of them runs yet; their numbers are 1 to 3. */
+    TestNodes(Path directory, CheckpointSettings checkpoints) {
+        this.directory = directory;
+        this.checkpoints = checkpoints;
+        this.members = IntStream.rangeClosed(1, COUNT)
+                .mapToObj(nodeId -> new MemberConfig(nodeId, "localhost:" + TestPorts.free()))
+                .toList();
+    }
+
+    void startAll() {
+        members.forEach(member -> start(member.nodeId()));
+    }
+
+    void start(int nodeId) {
+        start(nodeId, NodeLimits.defaults());
+    }
+
+    void start(int nodeId, NodeLimits limits) {
+        NodeConfig config = new NodeConfig(
+                nodeId,
+                members,
+                directoryOf(nodeId),
+                SyncPolicy.FORCE,
+                new NodeTiming(100, 2_000, 10),
+                new JournalSettings(4, 1, checkpoints),
+                AeronSettings.embedded(),
+                limits,
+                new GroupSettings(1024, 1),
+                IndexSettings.defaults(),
+                OperationSettings.embedded());
+        running.put(nodeId, GrapeNode.launch(config));
+    }
+
+    void stop(int nodeId) {
+        GrapeNode node = running.remove(nodeId);
+        assertThat(node).isNotNull();
+        node.close();
+    }
+
+    GrapeNode node(int nodeId) {
+        GrapeNode node = running.get(nodeId);
+        assertThat(node).isNotNull();
+        return node;
+    }
+
+    Path directoryOf(int nodeId) {
+        return directory.resolve("n" + nodeId);
+    }
+
+    GrapeClient connect(Duration patience) {
+        return GrapeClient.connect(ClientConfig.builder()
+                .endpoints(members.stream().map(MemberConfig::endpoint).toList())
+                .requestTimeout(patience)
+                .build());
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(GrapeNode::close);
+        running.clear();
+    }
+}

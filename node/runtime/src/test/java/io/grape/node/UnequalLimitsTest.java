@@ -1,0 +1,49 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.store.config.NodeLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes of this process whose files differ, as they do while a limit is changed from node to node. */
+class UnequalLimitsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @Test
+    void replicasDecideAlikeWhateverLimitsTheirNodesHave(@TempDir Path directory) {
+        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256))) {
+            IntStream.rangeClosed(1, 3).forEach(nodeId -> nodes.start(nodeId, withCollections(nodeId)));
+            try (GrapeClient client = nodes.connect(PATIENCE)) {
+                assertThatThrownBy(() ->
+                                IntStream.range(0, 64).forEach(i -> client.createCollection("c" + i, 1, Metric.DOT)))
+                        .isInstanceOfSatisfying(
+                                GrapeException.class,
+                                ex -> assertThat(ex.code()).isEqualTo(ErrorCode.COLLECTION_LIMIT));
+
+                Await.until("one state of group 0", PATIENCE, () -> states(client) == 1);
+            }
+        }
+    }
+
+    private static long states(GrapeClient client) {
+        return IntStream.rangeClosed(1, 3)
+                .mapToLong(nodeId -> client.node(nodeId).statusAsync(0).join().stateHash())
+                .distinct()
+                .count();
+    }
+
+    private static NodeLimits withCollections(int most) {
+        return new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, most, 16, 256 << 10, 8L << 30, 32L << 30);
+    }
+}

@@ -1,0 +1,144 @@
+package io.grape.server;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NodeAddressesDecoder;
+import io.grape.codecs.sbe.NodeAddressesEncoder;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.pipeline.GroupTable;
+import io.grape.raft.pipeline.PeerSender;
+import io.grape.transport.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where the other nodes are. Configuration and group 0 say that; but a node that joins, or that was away while others joined, may be sent
+ * entries by a leader that neither has told it of. It could not answer, and so never hear of it. While a stranger leads a group, or for
+ * long nobody leads group 0, the nodes that are known are asked. Thread: the pipeline's.
+ */
+final class AddressBook {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
+    private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Elections end before; a guarded stranger is not heard at all, so nobody seems to lead. */
+    private static final long LEADERLESS_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final int nodeId;
+    private final ClusterNodes nodes;
+    private final IntSupplier[] leaders;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final NodeAddressesEncoder encoder = new NodeAddressesEncoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final NodeAddressesDecoder decoder = new NodeAddressesDecoder();
+    private final LongSupplier leaderChanges;
+
+    /** When every leader was last found among the peers: the changes until then, and the peers. */
+    private long checkedChanges = -1;
+
+    private List<Peer> checkedPeers = List.of();
+    private long ledNs;
+    private long askNs;
+
+    /**
+     * @param nodeId  this node
+     * @param nodes   what configuration and group 0 say
+     * @param leaders of the groups as far as this node knows, or {@link RaftGroup#NO_NODE}; group 0 first
+     * @param leaderChanges grows when one of them changes
+     * @param nowNs   monotonic
+     */
+    AddressBook(int nodeId, ClusterNodes nodes, List<IntSupplier> leaders, LongSupplier leaderChanges, long nowNs) {
+        this.leaderChanges = leaderChanges;
+        this.nodeId = nodeId;
+        this.nodes = nodes;
+        this.leaders = leaders.toArray(IntSupplier[]::new);
+        this.ledNs = nowNs;
+        this.askNs = nowNs;
+    }
+
+    /** Returns the book of a node with these groups, group 0 first. */
+    static AddressBook of(int nodeId, ClusterNodes nodes, GroupTable groups, long nowNs) {
+        List<IntSupplier> leaders = IntStream.range(0, groups.count())
+                .<IntSupplier>mapToObj(slot -> groups.at(slot).status()::leaderNodeId)
+                .toList();
+        return new AddressBook(nodeId, nodes, leaders, groups::leaderChanges, nowNs);
+    }
+
+    /** Returns the nodes that can be sent to. */
+    List<Peer> peers() {
+        return nodes.peers();
+    }
+
+    /** Asks, if it is time to. Returns the questions that left. */
+    @HotPath
+    int ask(PeerSender peers, long nowNs) {
+        if (nowNs - askNs < ASK_NS) {
+            return 0;
+        }
+        askNs = nowNs;
+        ledNs = leaders[0].getAsInt() == RaftGroup.NO_NODE ? ledNs : nowNs;
+        return nowNs - ledNs >= LEADERLESS_NS || isLedByAStranger() ? sendToAll(peers) : 0;
+    }
+
+    @HotPath
+    private boolean isLedByAStranger() {
+        List<Peer> peers = nodes.peers();
+        if (leaderChanges.getAsLong() == checkedChanges && peers.equals(checkedPeers)) {
+            return false;
+        }
+        for (IntSupplier each : leaders) {
+            int leader = each.getAsInt();
+            if (leader != RaftGroup.NO_NODE && leader != nodeId && !nodes.isPeer(leader)) {
+                return true;
+            }
+        }
+        checkedChanges = leaderChanges.getAsLong();
+        checkedPeers = peers;
+        return false;
+    }
+
+    private int sendToAll(PeerSender peers) {
+        int length = encode(List.of());
+        int sent = 0;
+        for (Peer peer : nodes.peers()) {
+            sent += peers.send(peer.nodeId(), buffer, 0, length) ? 1 : 0;
+        }
+        return sent;
+    }
+
+    private int encode(List<MemberConfig> known) {
+        NodeAddressesEncoder.NodesEncoder each = encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .sourceNodeId(nodeId)
+                .nodesCount(known.size());
+        for (MemberConfig member : known) {
+            each.next().nodeId(member.nodeId()).endpoint(member.endpoint());
+        }
+        return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
+    }
+
+    /** Takes a checked question, which is answered, or an answer. What is known already stays as it is. */
+    void heard(PeerSender peers, DirectBuffer message, int offset) {
+        decoder.wrapAndApplyHeader(message, offset, header);
+        int source = decoder.sourceNodeId();
+        Map<Integer, String> told = new TreeMap<>();
+        for (NodeAddressesDecoder.NodesDecoder node : decoder.nodes()) {
+            told.put(node.nodeId(), node.endpoint());
+        }
+        if (told.isEmpty()) {
+            peers.send(source, buffer, 0, encode(nodes.members()));
+        } else if (nodes.learn(told)) {
+            LOG.info("nodes heard of from={} nodes={}", source, told);
+        }
+    }
+}

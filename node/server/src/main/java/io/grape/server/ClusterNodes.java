@@ -1,0 +1,102 @@
+package io.grape.server;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.NodeRegistry;
+import io.grape.node.config.NodeConfig;
+import io.grape.transport.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The nodes of the cluster as this node knows them: those of its configuration, what group 0's registry has changed since, and
+ * what other nodes told before group 0 could.
+ *
+ * <p>Any thread. Looked at in every turn, so the lists are made anew only when the registry is another one.
+ */
+final class ClusterNodes {
+    private final NodeConfig config;
+    private final ClusterState cluster;
+    private volatile Map<Integer, String> heardOf = Map.of();
+    private volatile Nodes nodes;
+
+    private record Nodes(
+            NodeRegistry registry, Map<Integer, String> heardOf, List<MemberConfig> members, List<Peer> peers) {}
+
+    ClusterNodes(NodeConfig config, ClusterState cluster) {
+        this.config = config;
+        this.cluster = cluster;
+        this.nodes = nodes(cluster.registry(), heardOf);
+    }
+
+    /** Returns the nodes that clients may connect to, this one among them. */
+    List<MemberConfig> members() {
+        return current().members();
+    }
+
+    /** Returns the nodes that this one sends to; one that left is among them until a restart, so that it hears that it left. */
+    List<Peer> peers() {
+        return current().peers();
+    }
+
+    /** Returns whether a node is one that this one sends to. */
+    boolean isPeer(int nodeId) {
+        List<Peer> peers = peers();
+        for (int i = 0; i < peers.size(); i++) {
+            if (peers.get(i).nodeId() == nodeId) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Takes endpoints of nodes that are not known yet, until configuration or group 0 say something else. Thread: the pipeline's.
+     *
+     * @return whether there were any
+     */
+    boolean learn(Map<Integer, String> told) {
+        Map<Integer, String> more = new TreeMap<>(heardOf);
+        told.forEach((nodeId, endpoint) -> {
+            boolean isNode = !endpoint.isEmpty() && NodeConfig.isNode(nodeId, endpoint);
+            if (isNode && nodeId != config.nodeId() && !isPeer(nodeId)) {
+                more.put(nodeId, endpoint);
+            }
+        });
+        boolean isNews = !more.equals(heardOf);
+        heardOf = Map.copyOf(more);
+        return isNews;
+    }
+
+    private Nodes current() {
+        NodeRegistry registry = cluster.registry();
+        Map<Integer, String> told = heardOf;
+        Nodes known = nodes;
+        if (known.registry().equals(registry) && known.heardOf().equals(told)) {
+            return known;
+        }
+        Nodes next = nodes(registry, told);
+        nodes = next;
+        return next;
+    }
+
+    private Nodes nodes(NodeRegistry registry, Map<Integer, String> told) {
+        Map<Integer, MemberConfig> all = new TreeMap<>();
+        told.forEach((nodeId, endpoint) -> all.put(nodeId, new MemberConfig(nodeId, endpoint, true)));
+        config.members().forEach(member -> all.put(member.nodeId(), member));
+        registry.nodes().forEach((nodeId, endpoint) -> {
+            if (!endpoint.isEmpty()) {
+                all.put(nodeId, new MemberConfig(nodeId, endpoint, true));
+            }
+        });
+        List<Peer> peers = all.values().stream()
+                .filter(member -> member.nodeId() != config.nodeId())
+                .map(member -> new Peer(member.nodeId(), member.endpoint(), member.endpoint()))
+                .toList();
+        List<MemberConfig> members = all.values().stream()
+                .filter(member -> !registry.isRemoved(member.nodeId()))
+                .toList();
+        return new Nodes(registry, told, members, peers);
+    }
+}

@@ -1,0 +1,48 @@
+package io.grape.server.ingress;
+
+import io.grape.cluster.InboundDuty;
+import io.grape.cluster.Proposals;
+import io.grape.platform.HotPath;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.state.StateLimits;
+import java.util.concurrent.TimeUnit;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Brings the {@linkplain StateLimits limits} of this node's configuration into the log of a group that it leads, if that has others.
+ *
+ * <p>Thread: the inbound agent's. Allocates when there is something to propose.
+ */
+final class LimitsDuty implements InboundDuty {
+    /** Before a proposal whose effect is not seen is made again. */
+    static final long AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final HostedGroup group;
+    private final StateLimits wanted;
+    private final Proposals proposals;
+    private boolean isProposed;
+    private long proposedNs;
+
+    LimitsDuty(HostedGroup group, StateLimits wanted, Proposals proposals) {
+        this.group = group;
+        this.wanted = wanted;
+        this.proposals = proposals;
+    }
+
+    @Override
+    @HotPath
+    public int doWork(long nowNs) {
+        if (!group.status().isLeader() || wanted.equals(group.state().limits())) {
+            isProposed = false;
+            return 0;
+        }
+        return isProposed && nowNs - proposedNs < AGAIN_NS ? 0 : propose(nowNs);
+    }
+
+    private int propose(long nowNs) {
+        ExpandableArrayBuffer command = new ExpandableArrayBuffer();
+        isProposed = proposals.offer(group.groupId(), command, wanted.encode(command));
+        proposedNs = nowNs;
+        return isProposed ? 1 : 0;
+    }
+}

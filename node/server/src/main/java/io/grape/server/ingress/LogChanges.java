@@ -1,0 +1,152 @@
+package io.grape.server.ingress;
+
+import io.grape.codecs.sbe.ChangesReplyEncoder;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.HandoffCommandDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.raft.journal.GroupLog;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.AppliedEffects;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * The changes of one group: its applied entries that changed something, as they lie in the journal.
+ *
+ * <p>It runs on the thread that owns the log, because compaction does too, so no entry can go while it is copied; a request costs
+ * that thread at most a page of {@link #MAX_PAGE_BYTES} and a look at {@link #MAX_ENTRIES} entries. Whose write it was is not
+ * told: the session, client and sequence of a frame are zero.
+ */
+public final class LogChanges implements ChangeReader {
+    static final int MAX_PAGE_BYTES = 64 * 1024;
+    static final int MAX_ENTRIES = 4096;
+
+    private static final int IDENTITY_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    /** Session, correlation, client, sequence, acknowledged through. */
+    private static final int IDENTITY_LENGTH = UpsertEncoder.acknowledgedThroughEncodingOffset() + Long.BYTES;
+
+    private final GroupLog log;
+    private final AppliedEffects effects;
+    private final LongSupplier appliedIndex;
+    private final Page page;
+
+    /** Room for the changes of one request. The groups of a journal share it, because one thread reads them all. */
+    public static final class Page {
+        private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer(4096);
+        private final ExpandableArrayBuffer frames = new ExpandableArrayBuffer(4096);
+        private final long[] indices = new long[MAX_ENTRIES + OwnedShards.MOST_TOGETHER];
+        private final int[] lengths = new int[MAX_ENTRIES + OwnedShards.MOST_TOGETHER];
+        private final MessageHeaderDecoder frame = new MessageHeaderDecoder();
+        private final HandoffCommandDecoder command = new HandoffCommandDecoder();
+        private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        private final ChangesReplyEncoder changes = new ChangesReplyEncoder();
+        private int count;
+        private int bytes;
+
+        /** A shard that came or left was nobody's request. */
+        private boolean isRequest(int at) {
+            return frame.wrap(frames, at).templateId() != HandoffCommandDecoder.TEMPLATE_ID;
+        }
+
+        /** An entry by which several shards came or left is a change for each of them; any other is one. */
+        private void add(long index, int length, Set<Integer> moved) {
+            if (isRequest(bytes)) {
+                addChange(index, bytes, length);
+                return;
+            }
+            Set<Integer> left = new HashSet<>(moved);
+            int end = bytes + length;
+            for (int at = bytes; at < end; ) {
+                int shard = command.wrapAndApplyHeader(frames, at, frame).shard();
+                int each = MessageHeaderDecoder.ENCODED_LENGTH + frame.blockLength();
+                // A command that came twice names shards that had come or left already.
+                if (left.remove(shard)) {
+                    addChange(index, at, each);
+                }
+                at += each;
+            }
+        }
+
+        private void addChange(long index, int at, int length) {
+            if (at != bytes) {
+                frames.putBytes(bytes, frames, at, length);
+            }
+            indices[count] = index;
+            lengths[count] = length;
+            bytes += length;
+            count++;
+        }
+    }
+
+    /**
+     * @param log          of the group; its thread is the one that calls {@link #read}
+     * @param effects      which entries changed something
+     * @param appliedIndex last entry applied
+     * @param page         of all groups of the journal
+     */
+    public LogChanges(GroupLog log, AppliedEffects effects, LongSupplier appliedIndex, Page page) {
+        this.log = log;
+        this.effects = effects;
+        this.appliedIndex = appliedIndex;
+        this.page = page;
+    }
+
+    @Override
+    public ErrorCode read(ReadChangesDecoder request, ReplyPublisher replies) {
+        long from = request.fromIndex();
+        long applied = appliedIndex.getAsLong();
+        if (from < 1 || request.maxBytes() < 0) {
+            return ErrorCode.MALFORMED_MESSAGE;
+        }
+        if (from > applied + 1) {
+            return ErrorCode.POSITION_NOT_REACHED;
+        }
+        if (from <= applied && from < Math.max(log.firstIndex(), effects.firstKnown(applied))) {
+            return ErrorCode.COMPACTED;
+        }
+        long next = collect(from, applied, Math.min(request.maxBytes(), MAX_PAGE_BYTES));
+        ChangesReplyEncoder.ChangesEncoder each = page.changes
+                .wrapAndApplyHeader(page.reply, 0, page.header)
+                .sessionId(request.sessionId())
+                .correlationId(request.correlationId())
+                .groupId(log.groupId())
+                .index(applied)
+                .nextIndex(next)
+                .changesCount(page.count);
+        for (int i = 0; i < page.count; i++) {
+            each.next().index(page.indices[i]).length(page.lengths[i]);
+        }
+        page.changes.putFrames(page.frames, 0, page.bytes);
+        replies.send(
+                request.sessionId(), page.reply, MessageHeaderEncoder.ENCODED_LENGTH + page.changes.encodedLength());
+        return ErrorCode.OK;
+    }
+
+    /** Copies what fits; returns the index behind the last entry that was looked at. */
+    private long collect(long from, long applied, int maxBytes) {
+        page.count = 0;
+        page.bytes = 0;
+        long end = Math.min(applied, from + MAX_ENTRIES - 1);
+        for (long index = from; index <= end; index++) {
+            if (log.entryTypeAt(index) == EntryType.COMMAND.value() && effects.changed(index)) {
+                int length = log.payloadLengthAt(index);
+                if (page.count > 0 && (page.bytes + length > maxBytes || page.count >= MAX_ENTRIES)) {
+                    return index;
+                }
+                log.copyPayload(index, page.frames, page.bytes);
+                if (page.isRequest(page.bytes)) {
+                    page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
+                }
+                page.add(index, length, effects.movedShards(index));
+            }
+        }
+        return end + 1;
+    }
+}

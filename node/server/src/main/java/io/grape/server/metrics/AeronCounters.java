@@ -1,0 +1,135 @@
+package io.grape.server.metrics;
+
+import io.grape.platform.HotPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Shows a node's internals as counters of its media driver, so that {@code AeronStat} shows them beside Aeron's own.
+ *
+ * <pre>
+ * type   label                    meaning
+ * 9410   grape N group G leader   node that leads as known here, or -1
+ * 9411   grape N group G term     current term
+ * 9412   grape N group G last     last entry of the log here
+ * 9413   grape N group G durable  last entry that is on disk here by the sync policy
+ * 9414   grape N group G commit   last entry known to be committed
+ * 9415   grape N group G applied  last entry applied here
+ * 9420   grape N batches          batches that the journal wrote
+ * 9421   grape N in flight        entries of all groups here that are not applied yet
+ * 9422   grape N sessions         open sessions of clients
+ * </pre>
+ *
+ * <p>Up to ten times a second, of {@value #MOST_GROUPS} groups at most. One thread.
+ */
+public final class AeronCounters implements Agent {
+    /** Groups that are shown; more would fill the driver's file. */
+    public static final int MOST_GROUPS = 64;
+
+    static final int LEADER = 9410;
+    static final int TERM = 9411;
+    static final int LAST = 9412;
+    static final int DURABLE = 9413;
+    static final int COMMIT = 9414;
+    static final int APPLIED = 9415;
+    static final int BATCHES = 9420;
+    static final int IN_FLIGHT = 9421;
+    static final int SESSIONS = 9422;
+
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LongSupplier[] figures;
+    private final LongConsumer[] counters;
+    private final NanoClock clock;
+    private long nextNs;
+
+    /** Makes a counter of the driver. */
+    @FunctionalInterface
+    public interface Maker {
+        /** Returns what sets it. */
+        LongConsumer make(int typeId, String label);
+    }
+
+    private AeronCounters(List<LongSupplier> figures, List<LongConsumer> counters, NanoClock clock) {
+        this.figures = figures.toArray(LongSupplier[]::new);
+        this.counters = counters.toArray(LongConsumer[]::new);
+        this.clock = clock;
+        this.nextNs = clock.nanoTime();
+    }
+
+    /**
+     * Makes the counters.
+     *
+     * @param nodeId   this node
+     * @param groups   with replicas here
+     * @param batches  that the journal wrote
+     * @param sessions open now
+     */
+    public static AeronCounters of(
+            int nodeId,
+            List<GroupView> groups,
+            LongSupplier batches,
+            LongSupplier sessions,
+            Maker maker,
+            NanoClock clock) {
+        List<LongSupplier> figures = new ArrayList<>();
+        List<LongConsumer> counters = new ArrayList<>();
+        String node = "grape " + nodeId;
+        for (GroupView group : groups.subList(0, Math.min(MOST_GROUPS, groups.size()))) {
+            String name = node + " group " + group.groupId();
+            counters.add(maker.make(LEADER, name + " leader"));
+            figures.add(group::leaderNodeId);
+            counters.add(maker.make(TERM, name + " term"));
+            figures.add(group::term);
+            counters.add(maker.make(LAST, name + " last"));
+            figures.add(group::lastIndex);
+            counters.add(maker.make(DURABLE, name + " durable"));
+            figures.add(() -> group.status().durableIndex());
+            counters.add(maker.make(COMMIT, name + " commit"));
+            figures.add(group::commitIndex);
+            counters.add(maker.make(APPLIED, name + " applied"));
+            figures.add(group::applied);
+        }
+        counters.add(maker.make(BATCHES, node + " batches"));
+        figures.add(batches);
+        counters.add(maker.make(IN_FLIGHT, node + " in flight"));
+        figures.add(() -> inFlight(groups));
+        counters.add(maker.make(SESSIONS, node + " sessions"));
+        figures.add(sessions);
+        return new AeronCounters(figures, counters, clock);
+    }
+
+    private static long inFlight(List<GroupView> groups) {
+        long entries = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            GroupView group = groups.get(i);
+            entries += Math.max(0, group.lastIndex() - group.applied());
+        }
+        return entries;
+    }
+
+    @Override
+    @HotPath
+    public int doWork() {
+        long nowNs = clock.nanoTime();
+        if (nowNs - nextNs < 0) {
+            return 0;
+        }
+        nextNs = nowNs + INTERVAL_NS;
+        for (int i = 0; i < figures.length; i++) {
+            counters[i].accept(figures[i].getAsLong());
+        }
+        // Nothing was done that anybody waits for.
+        return 0;
+    }
+
+    @Override
+    public String roleName() {
+        return "counters";
+    }
+}

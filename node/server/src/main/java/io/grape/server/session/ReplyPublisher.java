@@ -1,0 +1,173 @@
+package io.grape.server.session;
+
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReplyEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.WriteReplyEncoder;
+import io.grape.platform.HotPath;
+import io.grape.server.metrics.ReplyRecorder;
+import io.grape.store.state.Replies;
+import io.grape.transport.SendOutcome;
+import java.nio.ByteOrder;
+import java.util.function.LongSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Encodes short replies and offers them to sessions. One for each thread that replies.
+ *
+ * <p>A reply to a client that does not take it is tried a few times, then counted and dropped: the thread belongs to
+ * everyone, and a client that hears nothing asks again under the same sequence.
+ */
+public final class ReplyPublisher implements Replies {
+    private static final int ATTEMPTS = 16;
+    private static final int BUFFER_BYTES = 2048;
+    private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
+    private static final String TOO_LONG = "the answer is longer than a message may be: ask for less at a time";
+    private static final int NO_POINT = -1;
+    private static final long NO_VERSION = ErrorReplyEncoder.currentVersionNullValue();
+
+    private final SessionRegistry sessions;
+    private final int groupId;
+    private final LongSupplier tableEpoch;
+    /** Grows for an explanation that names hundreds of groups. */
+    private final MutableDirectBuffer buffer = new ExpandableArrayBuffer(BUFFER_BYTES);
+
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final WriteReplyEncoder writeReply = new WriteReplyEncoder();
+    private final ErrorReplyEncoder errorReply = new ErrorReplyEncoder();
+    private final ReplyRecorder recorder;
+
+    /** As given, for a thread that refuses nothing for want of ownership. */
+    public ReplyPublisher(SessionRegistry sessions, int groupId) {
+        this(sessions, groupId, () -> 0);
+    }
+
+    /**
+     * @param sessions   where to find the client
+     * @param groupId    that the replies speak for
+     * @param tableEpoch of the newest shard table here
+     */
+    public ReplyPublisher(SessionRegistry sessions, int groupId, LongSupplier tableEpoch) {
+        this(sessions, groupId, tableEpoch, sessions.requests().newRecorder());
+    }
+
+    /**
+     * As given, with a recorder that the thread has already: one thread that answers for many groups needs one.
+     *
+     * @param recorder of the thread
+     */
+    public ReplyPublisher(SessionRegistry sessions, int groupId, LongSupplier tableEpoch, ReplyRecorder recorder) {
+        this.sessions = sessions;
+        this.groupId = groupId;
+        this.tableEpoch = tableEpoch;
+        this.recorder = recorder;
+    }
+
+    @Override
+    @HotPath
+    public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {
+        Session session = sessions.find(sessionId);
+        if (session == null) {
+            return;
+        }
+        recorder.answered(sessionId, correlationId);
+        writeReply
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sessionId(sessionId)
+                .correlationId(correlationId)
+                .groupId(groupId)
+                .index(index)
+                .changed(changed)
+                .duplicate(duplicate ? BooleanType.TRUE : BooleanType.FALSE);
+        offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + writeReply.encodedLength());
+    }
+
+    @Override
+    public void refused(long sessionId, long correlationId, ErrorCode code) {
+        refused(sessionId, correlationId, code, -1, Refusals.text(code));
+    }
+
+    /**
+     * Says that a request was refused.
+     *
+     * @param leaderNodeId for {@code NOT_LEADER}; -1 if unknown
+     * @param text         for people
+     */
+    public void refused(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
+        refused(sessionId, correlationId, code, leaderNodeId, NO_POINT, NO_VERSION, text);
+    }
+
+    @Override
+    public void mismatched(long sessionId, long correlationId, int point, long currentVersion) {
+        String is = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
+        String text = "point " + point + " of the batch, counted from 0, " + is
+                + ", which is not what the write expects: nothing of the batch was done";
+        refused(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
+    }
+
+    private void refused(
+            long sessionId,
+            long correlationId,
+            ErrorCode code,
+            int leaderNodeId,
+            int point,
+            long currentVersion,
+            String text) {
+        Session session = sessions.find(sessionId);
+        if (session == null) {
+            return;
+        }
+        recorder.refused(sessionId, correlationId, code);
+        errorReply
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sessionId(sessionId)
+                .correlationId(correlationId)
+                .code(code)
+                .retryAfterMs(Refusals.retryAfterMs(code))
+                .leaderNodeId(leaderNodeId)
+                .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
+                .point(point)
+                .currentVersion(currentVersion)
+                .text(text);
+        offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength());
+    }
+
+    /** Offers an encoded reply to a session, if it is open here. Every reply has its correlation id at the same offset. */
+    @HotPath
+    public void send(long sessionId, DirectBuffer message, int length) {
+        Session session = sessions.find(sessionId);
+        if (session != null) {
+            long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+            recorder.answered(sessionId, correlationId);
+            if (offer(session, message, length) == SendOutcome.TOO_LONG) {
+                // Asking again does not help, so the client has to hear of it.
+                refused(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, TOO_LONG);
+            }
+        }
+    }
+
+    @HotPath
+    private SendOutcome offer(Session session, DirectBuffer message, int length) {
+        SendOutcome outcome = SendOutcome.BACK_PRESSURED;
+        for (int attempt = 0; attempt < ATTEMPTS && outcome.isTransient(); attempt++) {
+            if (attempt > 0) {
+                Thread.onSpinWait();
+            }
+            outcome = session.egress().offer(message, 0, length);
+        }
+        if (outcome == SendOutcome.SENT) {
+            recorder.sent(length);
+        } else {
+            recorder.notTaken();
+        }
+        return outcome;
+    }
+
+    /** Returns replies that a client did not take. Any thread. */
+    public long dropped() {
+        return recorder.dropped();
+    }
+}

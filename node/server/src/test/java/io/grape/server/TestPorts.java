@@ -1,0 +1,22 @@
+package io.grape.server;
+
+import io.grape.transport.FreePorts;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Finds ports that are free at the moment, and names none twice: a test may stop a node and start it again. */
+public final class TestPorts {
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+
+    private TestPorts() {}
+
+    public static int free() {
+        try {
+            int port = FreePorts.find(1).getFirst();
+            return GIVEN.add(port) ? port : free();
+        } catch (IOException none) {
+            throw new AssertionError("no free port", none);
+        }
+    }
+}

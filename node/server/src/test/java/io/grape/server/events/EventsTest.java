@@ -1,0 +1,57 @@
+package io.grape.server.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EventsTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void whatHappenedIsInTheRecording() throws Exception {
+        Path file = directory.resolve("recording.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("io.grape.Leadership");
+            recording.enable("io.grape.SlowForce");
+            recording.enable("io.grape.SlowRequest");
+            recording.enable("io.grape.CheckpointStep");
+            recording.enable("io.grape.Handoff");
+            recording.enable("io.grape.ShardDamage");
+            recording.start();
+            Events.leadership(3, 7, 2, true);
+            Events.force(Events.SLOW_FORCE_NS - 1);
+            Events.force(30_000_000);
+            Events.slowRequest("search", false, 150_000_000);
+            Events.checkpointStep(1, "MANIFEST_DURABLE");
+            Events.handoff(9, 17, "SEAL", 4711);
+            Events.shardDamage(2, 5, 99);
+            recording.stop();
+            recording.dump(file);
+        }
+        List<RecordedEvent> events = RecordingFile.readAllEvents(file).stream()
+                .filter(event -> event.getEventType().getName().startsWith("io.grape."))
+                .toList();
+        assertThat(events).hasSize(6);
+        assertThat(find(events, "io.grape.Leadership").getInt("leader")).isEqualTo(2);
+        assertThat(find(events, "io.grape.SlowForce").getLong("took")).isEqualTo(30_000_000);
+        assertThat(find(events, "io.grape.SlowRequest").getString("kind")).isEqualTo("search");
+        assertThat(find(events, "io.grape.CheckpointStep").getString("step")).isEqualTo("MANIFEST_DURABLE");
+        assertThat(find(events, "io.grape.Handoff").getString("step")).isEqualTo("SEAL");
+        assertThat(find(events, "io.grape.Handoff").getInt("shard")).isEqualTo(17);
+        assertThat(find(events, "io.grape.ShardDamage").getInt("shard")).isEqualTo(5);
+    }
+
+    private static RecordedEvent find(List<RecordedEvent> events, String name) {
+        return events.stream()
+                .filter(event -> event.getEventType().getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

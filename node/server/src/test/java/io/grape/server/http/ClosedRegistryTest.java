@@ -1,0 +1,28 @@
+package io.grape.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.Await;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class ClosedRegistryTest {
+    /** A registry holds what reads a node's rings and counters. */
+    private static WeakReference<PrometheusRegistry> registryOfAPageThatWasAskedFor() {
+        PrometheusRegistry registry = new PrometheusRegistry();
+        assertThat(new MetricsPage(registry).handler()).isNotNull();
+        assertThat(registry.scrape().size()).isGreaterThan(10);
+        return new WeakReference<>(registry);
+    }
+
+    @Test
+    void nothingOfTheProcessHoldsTheRegistryOfANodeThatIsGone() {
+        WeakReference<PrometheusRegistry> registry = registryOfAPageThatWasAskedFor();
+        Await.until("the registry's end", Duration.ofSeconds(30), () -> {
+            System.gc();
+            return registry.get() == null;
+        });
+    }
+}

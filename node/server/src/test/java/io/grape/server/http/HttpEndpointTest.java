@@ -1,0 +1,349 @@
+package io.grape.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.server.TestPorts;
+import io.grape.server.metrics.ShardView;
+import io.grape.server.security.ApiKey;
+import io.grape.server.security.KeyAuthenticator;
+import io.grape.server.security.KeyFile;
+import io.grape.server.security.Role;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardTable;
+import io.grape.shards.health.ShardHealth;
+import io.grape.shards.load.ShardLoad;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HttpEndpointTest {
+    private static final HttpSettings ANY_PORT = new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null);
+
+    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final NodeHealth health = new NodeHealth(failure::get);
+    private final AtomicReference<ShardView> shards = new AtomicReference<>();
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @TempDir
+    private Path directory;
+
+    /** Knows two migrations and two loaded shards. */
+    private static final class Known implements ShardView {
+        @Override
+        public ShardTable table() {
+            return ShardTable.of(16, new ShardGroup(1, 2, List.of(1, 2, 3)));
+        }
+
+        @Override
+        public ShardHealth health(int shard) {
+            return shard == 3 ? ShardHealth.SEALED : ShardHealth.OK;
+        }
+
+        private static ShardLoad busy(int shard, double cpuNs) {
+            ShardLoad.Rates rates = new ShardLoad.Rates(10, 20, 30, cpuNs);
+            return new ShardLoad(shard, 1, rates, rates, 7, 2, 99);
+        }
+
+        @Override
+        public ShardLoad load(int shard) {
+            return shard == 4 ? busy(4, 4) : ShardLoad.none(shard, 1);
+        }
+
+        @Override
+        public List<ShardLoad> busiest(int most) {
+            return List.of(busy(3, 40), busy(4, 4)).subList(0, Math.min(2, most));
+        }
+
+        @Override
+        public List<Migration> migrations() {
+            return List.of(new Migration(9, 3, 1, 2, "seal", "running", 100, 5_000));
+        }
+    }
+
+    @Test
+    void aNodeThatStartsLivesAndIsNotReady() throws Exception {
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
+            assertThat(get(endpoint, "/startupz").statusCode()).isEqualTo(503);
+            HttpResponse<String> ready = get(endpoint, "/readyz");
+            assertThat(ready.statusCode()).isEqualTo(503);
+            assertThat(ready.body()).contains("\"reasons\":[\"the node is starting\"]");
+            assertThat(get(endpoint, "/shards").statusCode()).isEqualTo(503);
+            assertThat(get(endpoint, "/cluster/health").body()).contains("\"health\":\"red\"");
+        }
+    }
+
+    @Test
+    void aPageOfMetricsCostsALittleMoreThanItsLength() throws Exception {
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            get(endpoint, "/metrics");
+            long before = threads.getTotalThreadAllocatedBytes();
+            for (int i = 0; i < 10; i++) {
+                assertThat(get(endpoint, "/metrics").statusCode()).isEqualTo(200);
+            }
+            assertThat((threads.getTotalThreadAllocatedBytes() - before) / 10).isBetween(10_000L, 3_000_000L);
+        }
+    }
+
+    @Test
+    void withKeysOnlyTheProbesAreForEverybody() throws Exception {
+        ApiKey.Made drawn = ApiKey.make("scraper", Role.READ, new SecureRandom());
+        Path file = directory.resolve("keys.yaml");
+        KeyFile.write(file, List.of(drawn.key()));
+        try (KeyAuthenticator keys = KeyAuthenticator.open(file);
+                HttpEndpoint endpoint = HttpEndpoint.open(
+                        ANY_PORT, 0, new HttpEndpoint.Served(1, health, new PrometheusRegistry(), shards::get, keys))) {
+            assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
+            for (String path :
+                    List.of("/metrics", "/metrics/shards", "/cluster/health", "/shards", "/shards/1", "/x")) {
+                HttpResponse<String> refused = get(endpoint, path);
+                assertThat(refused.statusCode()).as(path).isEqualTo(401);
+                assertThat(refused.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"grape\"");
+            }
+            assertThat(withKey(endpoint, "/metrics", "Bearer " + drawn.text())).isEqualTo(200);
+            assertThat(withKey(endpoint, "/cluster/health", "bearer " + drawn.text()))
+                    .isEqualTo(200);
+            for (String bad : List.of(
+                    "Bearer ", "Basic " + drawn.text(), "Bearer " + drawn.text() + "x", "Bearer " + "y".repeat(5000))) {
+                assertThat(withKey(endpoint, "/metrics", bad)).isEqualTo(401);
+            }
+        }
+    }
+
+    private int withKey(HttpEndpoint endpoint, String path, String header) throws IOException, InterruptedException {
+        return client.send(
+                        HttpRequest.newBuilder(URI.create(endpoint.url() + path))
+                                .header("Authorization", header)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .statusCode();
+    }
+
+    @Test
+    void probesFollowTheNodesLife() throws Exception {
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            health.started(List::of);
+            assertThat(get(endpoint, "/readyz").statusCode()).isEqualTo(200);
+            assertThat(get(endpoint, "/startupz").statusCode()).isEqualTo(200);
+            health.stopping();
+            assertThat(get(endpoint, "/readyz").body()).contains("stopping");
+            assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
+            failure.set(new IllegalStateException("disk"));
+            assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void requestsThatNeverEndKeepNoProbeWaiting() throws Exception {
+        List<Socket> stuck = new ArrayList<>();
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            for (int i = 0; i < 8; i++) {
+                Socket socket = new Socket(
+                        HttpSettings.LOOPBACK, URI.create(endpoint.url()).getPort());
+                stuck.add(socket);
+                socket.getOutputStream().write("GET /livez HTTP/1.1\r\nHost: n".getBytes(StandardCharsets.US_ASCII));
+            }
+            HttpRequest probe = HttpRequest.newBuilder(URI.create(endpoint.url() + "/livez"))
+                    .timeout(Duration.ofSeconds(5))
+                    .build();
+            assertThat(client.send(probe, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(200);
+        } finally {
+            CloseHelper.closeAll(stuck);
+        }
+    }
+
+    @Test
+    void shardsMigrationsAndLoadsAreShown() throws Exception {
+        health.started(List::of);
+        shards.set(new Known());
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            assertThat(get(endpoint, "/shards").body())
+                    .contains(
+                            "\"epoch\":1",
+                            "\"members\":[1,2,3]",
+                            "{\"shard\":15,\"group\":1,\"epoch\":1,\"health\":\"ok\"}");
+            assertThat(get(endpoint, "/shards/3").body())
+                    .isEqualTo("{\"shard\":3,\"group\":1,\"epoch\":1,\"health\":\"sealed\"}");
+            assertThat(get(endpoint, "/shards/4").body())
+                    .contains("\"rows\":7,\"deletedRows\":2,\"bytes\":99", "\"fiveMinutes\":{\"readsPerSecond\":10.0");
+            assertThat(get(endpoint, "/shards/16").statusCode()).isEqualTo(404);
+            assertThat(get(endpoint, "/shards/x").statusCode()).isEqualTo(404);
+            assertThat(get(endpoint, "/migrations").body()).contains("\"migration\":9", "\"phase\":\"seal\"");
+            assertThat(get(endpoint, "/metrics/shards?top=1").body())
+                    .contains("\"shard\":3")
+                    .doesNotContain("\"shard\":4");
+            assertThat(get(endpoint, "/metrics/shards").body()).contains("\"shard\":4");
+            assertThat(get(endpoint, "/cluster/health").body()).contains("\"health\":\"green\"");
+        }
+    }
+
+    @Test
+    void metricsAreServedInPrometheusFormat() throws Exception {
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            HttpResponse<String> metrics = get(endpoint, "/metrics");
+            assertThat(metrics.statusCode()).isEqualTo(200);
+            assertThat(metrics.headers().firstValue("Content-Type").orElseThrow())
+                    .startsWith("text/plain");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/livez2", "/metricsx", "/metrics/other", "/favicon.ico"})
+    void aPageThatIsNotThereIsExplained(String path) throws Exception {
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            HttpResponse<String> answer = get(endpoint, path);
+            assertThat(answer.statusCode()).isEqualTo(404);
+            assertThat(answer.body()).contains("/cluster/health");
+        }
+    }
+
+    @Test
+    void nothingCanBeChanged() throws Exception {
+        try (HttpEndpoint endpoint = open(ANY_PORT)) {
+            HttpRequest post = HttpRequest.newBuilder(URI.create(endpoint.url() + "/shards"))
+                    .POST(BodyPublishers.ofString("x"))
+                    .build();
+            assertThat(client.send(post, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(405);
+        }
+    }
+
+    @Test
+    void aTakenPortIsNamed() {
+        try (HttpEndpoint first = open(ANY_PORT)) {
+            int port = URI.create(first.url()).getPort();
+            HttpSettings same = new HttpSettings(true, HttpSettings.LOOPBACK, HttpSettings.PORT_OF_NODE, null, null);
+            assertThatThrownBy(() -> HttpEndpoint.open(same, port, served()))
+                    .isInstanceOfSatisfying(
+                            GrapeException.class,
+                            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.PORT_IN_USE))
+                    .hasMessageContaining("http.port");
+        }
+    }
+
+    @Test
+    void withACertificateItSpeaksTls() throws Exception {
+        Path keyStore = directory.resolve("node.p12");
+        Path password = Files.writeString(directory.resolve("password"), "for-a-test\n");
+        makeCertificate(keyStore, "for-a-test");
+        try (HttpEndpoint endpoint = open(new HttpSettings(true, HttpSettings.LOOPBACK, 0, keyStore, password))) {
+            assertThat(endpoint.url()).startsWith("https://127.0.0.1:");
+            HttpClient trusting = HttpClient.newBuilder()
+                    .sslContext(trusting(keyStore, "for-a-test"))
+                    .build();
+            HttpResponse<String> answer = trusting.send(
+                    HttpRequest.newBuilder(URI.create(endpoint.url() + "/livez"))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.statusCode()).isEqualTo(200);
+            assertThatThrownBy(() -> get(endpoint, "/livez")).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aWrongPasswordIsRefusedWithoutShowingIt() throws Exception {
+        Path keyStore = directory.resolve("node.p12");
+        makeCertificate(keyStore, "for-a-test");
+        Path password = Files.writeString(directory.resolve("password"), "not-that-one");
+        assertThatThrownBy(() -> open(new HttpSettings(true, HttpSettings.LOOPBACK, 0, keyStore, password)))
+                .isInstanceOf(GrapeException.class)
+                .hasMessageContaining("node.p12")
+                .hasMessageNotContaining("not-that-one");
+    }
+
+    @Test
+    void aCertificateThatCannotBeReadLeavesThePortFree() throws Exception {
+        int port = TestPorts.free();
+        Path nowhere = directory.resolve("nowhere");
+        Path password = Files.writeString(directory.resolve("password"), "for-a-test");
+        assertThatThrownBy(() -> open(new HttpSettings(true, HttpSettings.LOOPBACK, port, nowhere, password)))
+                .isInstanceOf(GrapeException.class);
+        try (HttpEndpoint endpoint = open(new HttpSettings(true, HttpSettings.LOOPBACK, port, null, null))) {
+            assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
+        }
+    }
+
+    private static void makeCertificate(Path keyStore, String password) throws Exception {
+        Process made = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                .toString(),
+                        "-genkeypair",
+                        "-alias",
+                        "node",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=localhost",
+                        "-ext",
+                        "SAN=ip:127.0.0.1",
+                        "-validity",
+                        "2",
+                        "-storetype",
+                        "PKCS12",
+                        "-keystore",
+                        keyStore.toString(),
+                        "-storepass",
+                        password)
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(made.getInputStream().readAllBytes());
+        assertThat(made.waitFor()).as(said).isZero();
+    }
+
+    private static SSLContext trusting(Path keyStore, String password) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        try (InputStream in = Files.newInputStream(keyStore)) {
+            store.load(in, password.toCharArray());
+        }
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        trusted.setCertificateEntry("node", store.getCertificate("node"));
+        TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        managers.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, managers.getTrustManagers(), null);
+        return context;
+    }
+
+    private HttpEndpoint open(HttpSettings settings) {
+        return HttpEndpoint.open(settings, 0, served());
+    }
+
+    private HttpEndpoint.Served served() {
+        return new HttpEndpoint.Served(1, health, new PrometheusRegistry(), shards::get, null);
+    }
+
+    private HttpResponse<String> get(HttpEndpoint endpoint, String path) throws IOException, InterruptedException {
+        return client.send(
+                HttpRequest.newBuilder(URI.create(endpoint.url() + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}

@@ -1,0 +1,130 @@
+package io.grape.server.ingress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.ListCollectionsEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SessionConnectEncoder;
+import io.grape.codecs.sbe.StatusEncoder;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.raft.pipeline.InboundRing;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.server.session.SessionManager;
+import io.grape.server.session.SessionPolicy;
+import io.grape.server.session.SessionRegistry;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.table.FirstTable;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateMachine;
+import io.grape.transport.ClientEgress;
+import io.grape.transport.MessageHandler;
+import io.grape.transport.NodeStreams;
+import io.grape.transport.SendOutcome;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class RequestGateTest {
+    private static final long SESSION = 7;
+
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final SessionRegistry registry = new SessionRegistry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, HostedGroups.METADATA);
+    private final ShardRouter router = new ShardRouter(FirstTable.of(16, 1, List.of(0)));
+    private final StateMachine state = new StateMachine(NoStore::create, replies, 16, 4, new ClusterState(router));
+    private final HostedGroups groups = new HostedGroups(
+            List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, new GroupStatus())), router);
+    private final SessionManager sessions = new SessionManager(
+            new Listening(),
+            registry,
+            groups,
+            () -> List.of(new MemberConfig(0, "a:1")),
+            NodeLimits.defaults(),
+            0,
+            SessionPolicy.open(() -> SESSION));
+    private final RequestGate gate = new RequestGate(
+            sessions,
+            replies,
+            new InboundRing(8, 4096),
+            groups,
+            new RequestScope(NodeLimits.defaults(), 1 << 20),
+            RequestGate.Operators.NONE);
+
+    /** A network whose one client takes whatever it is sent. */
+    private static final class Listening implements NodeStreams, ClientEgress {
+        @Override
+        public int pollRaft(MessageHandler handler, int limit) {
+            return 0;
+        }
+
+        @Override
+        public int pollIngress(MessageHandler handler, int limit) {
+            return 0;
+        }
+
+        @Override
+        public int doSendWork() {
+            return 0;
+        }
+
+        @Override
+        public ClientEgress openEgress(String channel, int streamId) {
+            return this;
+        }
+
+        @Override
+        public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+            return SendOutcome.SENT;
+        }
+
+        @Override
+        public boolean isConnected() {
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Every client asks every node for its status each second: if that counted, followers would always seem to be read from. */
+    @Test
+    void aQuestionForTheStatusIsNoRead() {
+        take(new SessionConnectEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .correlationId(1)
+                .clientId(1)
+                .protocolVersion(1)
+                .responseStreamId(7)
+                .responseChannel("aeron:udp?endpoint=localhost:1")
+                .putCredentials(new byte[0], 0, 0)
+                .encodedLength());
+        sessions.doWork(0);
+
+        take(new StatusEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(SESSION)
+                .groupId(HostedGroups.METADATA)
+                .encodedLength());
+        assertThat(gate.reads()).isZero();
+
+        take(new ListCollectionsEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(SESSION)
+                .groupId(HostedGroups.METADATA)
+                .consistency(Consistency.LOCAL)
+                .encodedLength());
+        assertThat(gate.reads()).isOne();
+    }
+
+    private void take(int bodyLength) {
+        gate.onFrame(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH + bodyLength, 0);
+    }
+}

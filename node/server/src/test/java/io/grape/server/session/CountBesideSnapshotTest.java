@@ -1,0 +1,129 @@
+package io.grape.server.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.CountEncoder;
+import io.grape.codecs.sbe.CountReplyDecoder;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorReplyDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.Metric;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.server.security.Principal;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.table.FirstTable;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.query.NodeIdentity;
+import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryContext;
+import io.grape.store.request.Requests;
+import io.grape.store.state.NoPoints;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateMachine;
+import io.grape.transport.SendOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+import org.junit.jupiter.api.Test;
+
+/** A store that was closed still says how many points it had, unlike one that is searched. */
+class CountBesideSnapshotTest {
+    private static final long SESSION = 5;
+    private static final ShardTable TABLE = FirstTable.of(16, 2, List.of(0));
+
+    private final List<String> answers = new ArrayList<>();
+    private final SessionRegistry registry = new SessionRegistry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, 1);
+    private final StateMachine data = owner(1, 7);
+    private boolean isInstalled;
+
+    private StateMachine owner(int groupId, long points) {
+        StateMachine machine = new StateMachine(
+                (id, dimension, metric) -> new Holding(points), replies, 10, 10, new OwnedShards(groupId, TABLE));
+        Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
+        machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
+        return machine;
+    }
+
+    /** Asked for once the collection was looked up, or before: a snapshot comes just then, of a group that has other shards by now. */
+    private long appliedIndex() {
+        if (!isInstalled) {
+            isInstalled = true;
+            data.load(9, owner(2, 100).save(), id -> new Holding(100));
+        }
+        return 9;
+    }
+
+    private void count(QueryAgent agent, OneToOneRingBuffer ring) {
+        UnsafeBuffer asked = new UnsafeBuffer(new byte[512]);
+        CountEncoder count = new CountEncoder()
+                .wrapAndApplyHeader(asked, 0, new MessageHeaderEncoder())
+                .sessionId(SESSION)
+                .correlationId(1)
+                .collectionId(1)
+                .consistency(Consistency.LOCAL);
+        ring.write(QueryAgent.messageTypeOf(1), asked, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
+        assertThat(agent.doWork()).isEqualTo(1);
+    }
+
+    @Test
+    void pointsOfAStoreThatASnapshotHasReplacedAreNotCountedForTheShardsOfTheSnapshot() {
+        registry.add(new Session(SESSION, 1, 1, new Egress(), Principal.ANYBODY, 0));
+        ShardRouter router = new ShardRouter(TABLE);
+        StateMachine metadata = new StateMachine(NoStore::create, replies, 10, 10, new ClusterState(router));
+        HostedGroups groups = new HostedGroups(
+                List.of(
+                        new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
+                        new HostedGroup(1, data, this::appliedIndex, new GroupStatus())),
+                router);
+        OneToOneRingBuffer ring =
+                new OneToOneRingBuffer(new UnsafeBuffer(new byte[(1 << 16) + RingBufferDescriptor.TRAILER_LENGTH]));
+        NodeIdentity identity = new NodeIdentity(0, "force", "", "");
+        QueryAgent agent =
+                new QueryAgent(ring, new QueryContext(identity, groups, NodeLimits.defaults(), 1 << 17), replies);
+        count(agent, ring);
+        count(agent, ring);
+        assertThat(answers).containsExactly("MIGRATING", "100 points");
+    }
+
+    private static final class Holding extends NoPoints {
+        private final long points;
+
+        Holding(long points) {
+            this.points = points;
+        }
+
+        @Override
+        public long size() {
+            return points;
+        }
+    }
+
+    private final class Egress extends OpenEgress {
+        @Override
+        public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+            MessageHeaderDecoder header = new MessageHeaderDecoder();
+            boolean isCount = header.wrap(buffer, offset).templateId() == CountReplyDecoder.TEMPLATE_ID;
+            answers.add(
+                    isCount
+                            ? new CountReplyDecoder()
+                                            .wrapAndApplyHeader(buffer, offset, header)
+                                            .points() + " points"
+                            : new ErrorReplyDecoder()
+                                    .wrapAndApplyHeader(buffer, offset, header)
+                                    .code()
+                                    .name());
+            return SendOutcome.SENT;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.grape.server.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReplyDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.Metric;
+import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.server.security.Principal;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.table.FirstTable;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.query.NodeIdentity;
+import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryContext;
+import io.grape.store.request.Requests;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.StoreSearcher;
+import io.grape.transport.SendOutcome;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+import org.junit.jupiter.api.Test;
+
+/** A search for more neighbours than a reply can count, on a node that is told to allow them. */
+class MostHitsTest {
+    private static final long SESSION = 5;
+    private static final int ALLOWED = 100_000;
+    private static final ShardTable TABLE = FirstTable.of(16, 1, List.of(0));
+
+    private final List<ErrorCode> refused = new ArrayList<>();
+    private final SessionRegistry registry = new SessionRegistry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, 1);
+
+    private static <T> T of(Class<T> type, java.lang.reflect.InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    /** A store in which a search finds as many as it may. */
+    private static CollectionStore plenty() {
+        StoreSearcher searcher = of(StoreSearcher.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "search", "count" -> ALLOWED;
+            case "exact" -> true;
+            case "beam" -> 0;
+            case "score" -> 0f;
+            default -> 0L;
+        });
+        return of(
+                CollectionStore.class,
+                (proxy, method, arguments) -> method.getName().equals("newSearcher") ? searcher : null);
+    }
+
+    private static NodeLimits limits() {
+        NodeLimits usual = NodeLimits.defaults();
+        return new NodeLimits(
+                usual.maxMessageLength(),
+                usual.maxBatchPoints(),
+                ALLOWED,
+                usual.maxPayloadLength(),
+                usual.maxSessions(),
+                usual.maxClients(),
+                usual.maxCollections(),
+                usual.maxDimension(),
+                usual.inFlightBytes(),
+                usual.budgetBytes(),
+                usual.nodeBudgetBytes());
+    }
+
+    @Test
+    void aSearchForMoreThanAReplyCanCountIsRefusedAndDoesNotEndTheThreadThatAnswers() {
+        registry.add(new Session(SESSION, 1, 1, new Egress(), Principal.ANYBODY, 0));
+        ShardRouter router = new ShardRouter(TABLE);
+        StateMachine metadata = new StateMachine(NoStore::create, replies, 10, 10, new ClusterState(router));
+        StateMachine data =
+                new StateMachine((id, dimension, metric) -> plenty(), replies, 10, 10, new OwnedShards(1, TABLE));
+        Requests create = new Requests().create(1, 1, "points", 2, Metric.EUCLIDEAN);
+        data.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
+        HostedGroups groups = new HostedGroups(
+                List.of(
+                        new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
+                        new HostedGroup(1, data, () -> 1, new GroupStatus())),
+                router);
+        OneToOneRingBuffer ring =
+                new OneToOneRingBuffer(new UnsafeBuffer(new byte[(1 << 16) + RingBufferDescriptor.TRAILER_LENGTH]));
+        QueryAgent agent = new QueryAgent(
+                ring, new QueryContext(new NodeIdentity(0, "force", "", ""), groups, limits(), 1 << 17), replies);
+
+        UnsafeBuffer asked = new UnsafeBuffer(new byte[512]);
+        SearchEncoder search = new SearchEncoder()
+                .wrapAndApplyHeader(asked, 0, new MessageHeaderEncoder())
+                .sessionId(SESSION)
+                .correlationId(1)
+                .collectionId(1)
+                .k(ALLOWED)
+                .consistency(Consistency.LOCAL)
+                .putVector(new byte[2 * Float.BYTES], 0, 2 * Float.BYTES)
+                .putFilterIds(new byte[0], 0, 0);
+        ring.write(QueryAgent.messageTypeOf(1), asked, 0, MessageHeaderEncoder.ENCODED_LENGTH + search.encodedLength());
+        assertThat(agent.doWork()).isEqualTo(1);
+        assertThat(refused).containsExactly(ErrorCode.INVALID_K);
+    }
+
+    private final class Egress extends OpenEgress {
+        @Override
+        public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+            refused.add(new ErrorReplyDecoder()
+                    .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                    .code());
+            return SendOutcome.SENT;
+        }
+    }
+}

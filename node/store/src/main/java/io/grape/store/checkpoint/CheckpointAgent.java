@@ -1,0 +1,189 @@
+package io.grape.store.checkpoint;
+
+import com.lmax.disruptor.Sequence;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.LogEntry;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateMachine;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Runs the apply agent, and between its turns captures the state when a checkpoint is due, or swaps it for a snapshot.
+ *
+ * <p>Thread: the apply agent's, since both need the state to stand still.
+ */
+final class CheckpointAgent implements Agent {
+    /** What there is to do with the state; several parts use the same. */
+    record State(StateMachine machine, MembershipTracker members, GroupLog log, Sequence applied) {}
+
+    private final Agent apply;
+    private final State state;
+    private final Checkpointer checkpointer;
+    private final StoreRenewals renewals;
+    private final LeavingStores leaving;
+    private final ApplyHold hold;
+    private final CheckpointPolicy policy;
+    private final LongSupplier journalPosition;
+    private final NanoClock clock;
+    private final CheckpointStep.Listener steps;
+    private final CheckpointVerifier verification;
+    private final LogEntry entry = new LogEntry();
+    private long lastIndex;
+    private long lastTimeAdvances;
+    private long lastPosition;
+    private long lastNs;
+    private boolean applying;
+
+    CheckpointAgent(
+            Agent apply,
+            State state,
+            Checkpointer checkpointer,
+            StoreRenewals renewals,
+            LeavingStores leaving,
+            Setting setting) {
+        this.renewals = renewals;
+        this.leaving = leaving;
+        this.apply = apply;
+        this.state = state;
+        this.checkpointer = checkpointer;
+        this.hold = checkpointer.hold();
+        this.policy = setting.policy();
+        this.journalPosition = setting.journalPosition();
+        this.clock = setting.clock();
+        this.steps = setting.steps();
+        this.verification = setting.verification();
+        this.lastIndex = state.applied().get();
+        this.lastTimeAdvances = state.machine().timeAdvances();
+        this.lastPosition = journalPosition.getAsLong();
+        this.lastNs = clock.nanoTime();
+    }
+
+    /** When checkpoints are due, and by which clocks. */
+    record Setting(
+            CheckpointPolicy policy,
+            LongSupplier journalPosition,
+            NanoClock clock,
+            CheckpointStep.Listener steps,
+            CheckpointVerifier verification) {}
+
+    @Override
+    public int doWork() throws Exception {
+        if (hold.mustHold()) {
+            return 0;
+        }
+        takeArrived();
+        // What throws half way through an entry leaves a state of no index.
+        applying = true;
+        int work = apply();
+        applying = false;
+        if (leaving.poll() > 0) {
+            // Whoever drops a collection may need its room, and its files go with a checkpoint.
+            checkpointer.request();
+        }
+        return work + renewals.doWork() + captureIfDue();
+    }
+
+    private int apply() throws Exception {
+        try {
+            return apply.doWork();
+        } catch (VectorsException ex) {
+            if (ex.reason() == Reason.CORRUPT_FILE) {
+                throw verification.blame(ex);
+            }
+            throw ex;
+        }
+    }
+
+    private int captureIfDue() {
+        long index = state.applied().get();
+        long nowNs = clock.nanoTime();
+        long entries = index - lastIndex;
+        if (entries == 0 && nowNs - lastNs >= policy.intervalNs()) {
+            // Its turn passes. Else the first writes after a pause would find all groups overdue.
+            lastNs = nowNs;
+        }
+        long bytes = journalPosition.getAsLong() - lastPosition;
+        boolean isWanted = checkpointer.isRequested() && index > checkpointer.newestIndex();
+        boolean due = isWanted || policy.isDue(entries, bytes, nowNs - lastNs);
+        // A checkpoint would leave the files of an open store, and without more entries none would follow.
+        if (!due || !checkpointer.isIdle() || !leaving.isEmpty()) {
+            return 0;
+        }
+        if (isAllSavedButTime(entries) && !isWanted && !policy.isLong(entries, bytes)) {
+            // Linking may have gone on.
+            StateCapture.requestGraphs(state.machine());
+            lastNs = nowNs;
+        } else {
+            capture(index, nowNs);
+        }
+        return 1;
+    }
+
+    /** Time is replayed at no cost, and a thousand idle groups would force their files for it. The last checkpoint may have failed, though. */
+    private boolean isAllSavedButTime(long entries) {
+        return entries == state.machine().timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
+    }
+
+    private void capture(long index, long nowNs) {
+        state.log().read(index, entry);
+        StateCapture capture = StateCapture.of(
+                state.machine(),
+                state.log().groupId(),
+                index,
+                entry.term(),
+                state.members().membership());
+        lastIndex = index;
+        lastTimeAdvances = state.machine().timeAdvances();
+        lastPosition = journalPosition.getAsLong();
+        lastNs = nowNs;
+        checkpointer.counters().captured(clock.nanoTime() - nowNs);
+        checkpointer.submit(capture);
+    }
+
+    private void takeArrived() {
+        PreparedState arrived = hold.take();
+        if (arrived != null) {
+            swap(arrived);
+        }
+    }
+
+    private void swap(PreparedState arrived) {
+        CheckpointManifest manifest = arrived.manifest();
+        renewals.giveUp();
+        state.machine()
+                .load(manifest.index(), manifest.state(), id -> arrived.stores().getOrDefault(id, NoStore.INSTANCE));
+        state.members().reset(manifest.membership());
+        lastIndex = manifest.index();
+        lastTimeAdvances = state.machine().timeAdvances();
+        lastNs = clock.nanoTime();
+        // Last: from here on others may believe that entries up to the snapshot are applied.
+        state.applied().set(manifest.index());
+        steps.reached(CheckpointStep.SWAPPED);
+    }
+
+    /** Captures what was applied since the last checkpoint, whether it is due or not: the last act of a clean stop. */
+    @Override
+    public void onClose() {
+        checkpointer.hurry();
+        renewals.giveUp();
+        if (applying || hold.mustHold()) {
+            return;
+        }
+        // The log has begun anew already: there is no entry any more that the state before it ends with.
+        takeArrived();
+        leaving.awaitAll();
+        long index = state.applied().get();
+        if (index > lastIndex) {
+            capture(index, clock.nanoTime());
+        }
+    }
+
+    @Override
+    public String roleName() {
+        return apply.roleName();
+    }
+}

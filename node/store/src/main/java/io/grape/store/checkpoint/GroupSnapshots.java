@@ -1,0 +1,201 @@
+package io.grape.store.checkpoint;
+
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.RaftLog;
+import io.grape.raft.core.SnapshotStore;
+import io.grape.raft.core.membership.Membership;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.Journal;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's checkpoints as its consensus core sees them, and the compaction of its log behind them.
+ *
+ * <p>Thread: the pipeline's. A newer checkpoint becomes visible here only while no follower is being sent the one before,
+ * so a stream never begins again by itself.
+ */
+final class GroupSnapshots implements SnapshotStore {
+    /** A follower that has just got a snapshot needs the entries behind it next, or it would need a snapshot again. */
+    private static final long GRACE_NS = 2_000_000_000;
+
+    private final Checkpointer checkpointer;
+    private final SnapshotReceiver receiver;
+    private final Sending sending;
+
+    private final CheckpointPolicy.Trailing trailing;
+    private final CheckpointStep.Listener steps;
+    private @Nullable Checkpoint visible;
+    private @Nullable SnapshotStream stream;
+    private boolean streams;
+    private long streamedNs;
+    private long compactedFor;
+
+    /**
+     * What sending needs.
+     *
+     * @param groupId   of the group
+     * @param directory of its checkpoints
+     * @param worker    reads blocks
+     * @param limits    of the node
+     * @param buffers   of the node
+     */
+    record Sending(
+            int groupId,
+            CheckpointDirectory directory,
+            SnapshotWorker worker,
+            SendLimits limits,
+            BlockBuffers buffers) {}
+
+    GroupSnapshots(
+            Checkpointer checkpointer,
+            SnapshotReceiver receiver,
+            Sending sending,
+            CheckpointPolicy.Trailing trailing,
+            CheckpointStep.Listener steps) {
+        this.checkpointer = checkpointer;
+        this.receiver = receiver;
+        this.sending = sending;
+
+        this.trailing = trailing;
+        this.steps = steps;
+        this.visible = checkpointer.newest();
+        checkpointer.streams(visible);
+    }
+
+    /**
+     * Takes over a newer checkpoint and compacts the log, unless a follower is being sent what would go.
+     *
+     * @param log  of the group, in the journal
+     * @param room whether the batch has room for a mark
+     */
+    @SuppressWarnings("ReferenceEquality") // the same object, or a newer checkpoint
+    int poll(RaftGroup group, Journal journal, GroupLog log, boolean room, long nowNs) {
+        receiver.poll(nowNs);
+        // Nobody repairs what has left, until the group comes back.
+        boolean isHere = log.lastIndex() > 0 || !checkpointer.counters().hasLeft();
+        checkpointer.counters().underRepair(log.isUnderRepair() && isHere);
+        checkpointer.counters().sending(stream == null ? 0 : sending.limits().active(sending.groupId(), nowNs));
+        if (group.streamedSnapshotIndex(nowNs) != Long.MAX_VALUE) {
+            streamedNs = nowNs;
+            streams = true;
+            return 0;
+        }
+        if (streams && nowNs - streamedNs < GRACE_NS) {
+            return 0;
+        }
+        streams = false;
+        // Again if there is another by then: the files of the one that was shown may go already.
+        while (checkpointer.newest() != visible) {
+            show(checkpointer.newest());
+        }
+        return room && index() != compactedFor ? compact(group, journal, log, nowNs) : 0;
+    }
+
+    /** Keeps of the log before the checkpoint what a follower that is a little behind may need. */
+    private int compact(RaftGroup group, Journal journal, GroupLog log, long nowNs) {
+        long byCount = index() - trailing.entries();
+        long compactTo = Math.max(byCount, journal.firstWithin(log, trailing.journalBytes(), index()) - 1);
+        if (compactTo < log.firstIndex()) {
+            compactedFor = index();
+            return 0;
+        }
+        if (!group.compactTo(compactTo, nowNs)) {
+            return 0;
+        }
+        compactedFor = index();
+        steps.reached(CheckpointStep.COMPACTED);
+        return 1;
+    }
+
+    private void show(@Nullable Checkpoint checkpoint) {
+        visible = checkpoint;
+        closeStream();
+        checkpointer.streams(checkpoint);
+    }
+
+    @Override
+    public long index() {
+        return visible == null ? RaftLog.NULL_INDEX : visible.index();
+    }
+
+    @Override
+    public long term() {
+        return visible == null ? 0 : visible.manifest().term();
+    }
+
+    @Override
+    public long length() {
+        return visible == null ? 0 : stream(visible).totalBytes();
+    }
+
+    @Override
+    public Membership membership() {
+        return visible == null ? Membership.ofVoters(List.of()) : visible.membership();
+    }
+
+    @Override
+    public boolean maySend(int peerNodeId, long offset, long nowNs) {
+        if (visible == null) {
+            return true;
+        }
+        SnapshotStream from = stream(visible);
+        SendLimits limits = sending.limits();
+        if (from.isSeal(offset)) {
+            limits.release(sending.groupId(), peerNodeId);
+            return true;
+        }
+        if (!limits.admit(sending.groupId(), peerNodeId, offset, nowNs)) {
+            return false;
+        }
+        if (!limits.hasTokens(nowNs)) {
+            checkpointer.counters().countThrottled();
+            return false;
+        }
+        return from.isAtHand(offset);
+    }
+
+    @Override
+    public int read(long index, long offset, MutableDirectBuffer target, int targetOffset, int maxLength) {
+        if (visible == null || visible.index() != index) {
+            return 0;
+        }
+        int bytes = stream(visible).read(offset, target, targetOffset, maxLength);
+        sending.limits().take(bytes);
+        checkpointer.counters().countSent(bytes);
+        return bytes;
+    }
+
+    private SnapshotStream stream(Checkpoint checkpoint) {
+        SnapshotStream current = stream;
+        if (current == null) {
+            current = new SnapshotStream(checkpoint, sending.directory(), sending.buffers(), sending.worker());
+            stream = current;
+        }
+        return current;
+    }
+
+    @Override
+    public long begin(long index, long term, long totalLength) {
+        return receiver.begin(index, term, totalLength);
+    }
+
+    @Override
+    public boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length) {
+        return receiver.write(offset, chunk, chunkOffset, length);
+    }
+
+    @Override
+    public void install(long index, long term, Membership membership) {
+        show(receiver.install(index, term));
+    }
+
+    void closeStream() {
+        if (stream != null) {
+            stream.close();
+            stream = null;
+        }
+    }
+}

@@ -1,0 +1,450 @@
+package io.grape.store.group;
+
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.DigestMarkDecoder;
+import io.grape.codecs.sbe.DigestResultDecoder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.HandoffAction;
+import io.grape.codecs.sbe.HandoffCommandDecoder;
+import io.grape.codecs.sbe.ImportChunkDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardHash;
+import io.grape.shards.ShardTable;
+import io.grape.shards.load.ShardCounters;
+import io.grape.shards.migration.HandoffGuards;
+import io.grape.shards.migration.RowDigest;
+import io.grape.shards.migration.group.Access;
+import io.grape.shards.migration.group.ChangeConsumer;
+import io.grape.shards.migration.group.ChunkHeader;
+import io.grape.shards.migration.group.GroupShards;
+import io.grape.shards.migration.group.ShardViews;
+import io.grape.store.digest.ShardChecks;
+import io.grape.store.migration.ShardRows;
+import io.grape.store.migration.StagedShards;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.state.GroupRows;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Collectors;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shards that a data group owns, by its own log, and those that are on their way out of it or into it: what its writes are
+ * judged by, and what the commands of a hand-off do here.
+ *
+ * <p>Thread: the apply agent's writes; any reads. A change of what is owned is a new snapshot behind one volatile write; while
+ * rows come or go with it {@link #coverVersion} is odd, so that a search can tell that it saw neither the one nor the other. {@link
+ * OwnedShardsCodec} draws the saved state.
+ */
+public final class OwnedShards implements GroupCommands {
+    /** Most commands of hand-offs in one entry, which has no more than 2 KiB so. */
+    public static final int MOST_TOGETHER = 30;
+
+    /** Points that an export remembers to have changed; more, and the migration is aborted. */
+    private static final int MAX_CHANGES = 1 << 18;
+
+    /** Bits of a version below those of the shard's epoch: 17 million million entries of a group's log. */
+    private static final int INDEX_BITS = 44;
+
+    private final int shardBits;
+    private final ShardRows shardRows;
+    private final StagedShards staged;
+    private final GroupShards shards;
+    private final AtomicReferenceArray<ShardViews> views;
+    private final Map<Integer, TreeMap<Long, byte[]>> sealedClients = new ConcurrentHashMap<>();
+    private final ImportChunkDecoder chunk = new ImportChunkDecoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final UnsafeBuffer chunkRows = new UnsafeBuffer(new byte[0]);
+    private final AtomicLongArray stagedBytes;
+    private final ShardCounters counters;
+    private final long[] epochs;
+    private final OwnershipHash hash;
+    /** Whether any shard here has had another owner; until then no version needs its epoch looked up. */
+    private boolean hasMoved;
+
+    private @Nullable GroupRows rows;
+    private volatile AnsweredShards answered = AnsweredShards.NONE;
+    private volatile long coverVersion;
+    private long chunksHash;
+    private Set<Integer> told = Set.of();
+    private ShardChecks checks = ShardChecks.NONE;
+
+    /** Begins with the shards that a table gives to a group. */
+    public OwnedShards(int groupId, ShardTable first) {
+        this(groupId, first, HandoffGuards.ALL);
+    }
+
+    /** For simulations that take a guard out; everyone else has all of them. */
+    public OwnedShards(int groupId, ShardTable first, HandoffGuards guards) {
+        int shardCount = first.shardCount();
+        shardBits = Integer.numberOfTrailingZeros(shardCount);
+        shardRows = new ShardRows(shardBits);
+        staged = new StagedShards(shardRows);
+        shards = new GroupShards(shardCount, MAX_CHANGES, staged, guards);
+        views = new AtomicReferenceArray<>(shardCount);
+        stagedBytes = new AtomicLongArray(shardCount);
+        counters = new ShardCounters(shardCount);
+        epochs = new long[shardCount];
+        hash = new OwnershipHash(shards, epochs);
+        for (int shard = 0; shard < shardCount; shard++) {
+            epochs[shard] = first.shardEpoch(shard);
+            if (first.groupOf(shard) == groupId) {
+                shards.found(shard);
+            }
+        }
+        publishAll();
+    }
+
+    @Override
+    public void bind(GroupRows groupRows) {
+        rows = groupRows;
+        staged.bind(groupRows);
+    }
+
+    /** Returns the number of shards of the cluster. */
+    public int shardCount() {
+        return 1 << shardBits;
+    }
+
+    /** Returns the shard of a point. */
+    @HotPath
+    public int shardOf(int collectionId, long idMost, long idLeast) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idMost, idLeast), shardBits);
+    }
+
+    /** Returns whether the group owns a shard, sealed or not. */
+    @HotPath
+    public boolean owns(int shard) {
+        return shards.access(shard) != Access.NOT_OWNED;
+    }
+
+    /** Returns the shards that the group owns: what its part of a search covers. Another object as soon as anything of it changes. */
+    @HotPath
+    public AnsweredShards answered() {
+        return answered;
+    }
+
+    /** Returns a number that differs when the rows behind {@link #answered} have come or gone with a shard. */
+    @HotPath
+    public long coverVersion() {
+        return coverVersion;
+    }
+
+    /** Returns whether rows come or go while the version is this. */
+    @HotPath
+    public static boolean isChanging(long coverVersion) {
+        return (coverVersion & 1) != 0;
+    }
+
+    /** Returns what a coordinator asks of a shard. Any thread. */
+    public ShardViews views(int shard) {
+        return views.get(shard);
+    }
+
+    /** Gives the points that have changed in an exported shard after an index. Any thread. */
+    public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
+        shards.forEachChangeAfter(shard, index, consumer);
+    }
+
+    /** Returns what was remembered of clients when a shard was sealed. Any thread. */
+    public Map<Long, byte[]> sealedClients(int shard) {
+        return sealedClients.getOrDefault(shard, new TreeMap<>());
+    }
+
+    @Override
+    @HotPath
+    public ErrorCode judge(int collectionId, long idMost, long idLeast) {
+        Access access = shards.access(shardOf(collectionId, idMost, idLeast));
+        return switch (access) {
+            case OWNED -> ErrorCode.OK;
+            case SEALED -> ErrorCode.MIGRATING;
+            case NOT_OWNED -> ErrorCode.NOT_OWNER;
+        };
+    }
+
+    /** The index, above it the number of owners that the shard had before: so a later owner's versions are above an earlier one's. */
+    @Override
+    @HotPath
+    public long versionOf(int collectionId, long idMost, long idLeast, long index) {
+        return hasMoved ? versionOf(epochs[shardOf(collectionId, idMost, idLeast)], index) : index;
+    }
+
+    /** Returns the version of a point whose shard has this epoch and which the entry of this index has written. */
+    @HotPath
+    public static long versionOf(long shardEpoch, long index) {
+        return ((shardEpoch - ShardTable.FIRST_EPOCH) << INDEX_BITS) | index;
+    }
+
+    /** Returns the index of the entry that wrote a point of this version, in the log of the group that owned it then. */
+    public static long indexOf(long version) {
+        return version & ((1L << INDEX_BITS) - 1);
+    }
+
+    /** Returns the epoch of a shard as this group last knew it. Thread: the apply agent's. */
+    public long shardEpoch(int shard) {
+        return epochs[shard];
+    }
+
+    @Override
+    @HotPath
+    public boolean watchesChanges() {
+        return shards.isExporting();
+    }
+
+    @Override
+    public void changed(int collectionId, long idMost, long idLeast, long index) {
+        shards.changed(shardOf(collectionId, idMost, idLeast), collectionId, idMost, idLeast, index);
+    }
+
+    @Override
+    @HotPath
+    public void wrote(int collectionId, long idMost, long idLeast, int bytes) {
+        counters.wrote(shardOf(collectionId, idMost, idLeast), bytes);
+    }
+
+    /** Returns what each shard was asked for. */
+    @HotPath
+    public ShardCounters counters() {
+        return counters;
+    }
+
+    @Override
+    public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        told = Set.of();
+        if (templateId == HandoffCommandDecoder.TEMPLATE_ID) {
+            Map<Integer, HandoffPart> parts = HandoffPart.read(payload, offset, length);
+            hash.takeOut(parts.keySet());
+            onParts(HandoffPart.action(payload, offset), parts, index);
+            published(parts.keySet());
+            return true;
+        }
+        if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
+            chunk.wrapAndApplyHeader(payload, offset, header);
+            hash.takeOut(Set.of(chunk.shard()));
+            onChunk();
+            published(Set.of(chunk.shard()));
+            return true;
+        }
+        if (templateId == DigestMarkDecoder.TEMPLATE_ID) {
+            checks.mark(index, rows().catalog(), this::owns);
+            return true;
+        }
+        if (templateId == DigestResultDecoder.TEMPLATE_ID) {
+            checks.expect(new DigestResultDecoder().wrapAndApplyHeader(payload, offset, header));
+            return true;
+        }
+        return false;
+    }
+
+    /** Is given what compares replicas, before the first entry is applied; nothing is compared without it. */
+    public void checks(ShardChecks with) {
+        checks = with;
+    }
+
+    /** A shard came or left: who follows the group's writes goes on in another log, or comes from one. */
+    @Override
+    public Set<Integer> movedShards() {
+        return told;
+    }
+
+    private void onParts(HandoffAction action, Map<Integer, HandoffPart> parts, long index) {
+        staged.at(index);
+        switch (action) {
+            case SEAL -> seal(parts, index);
+            case OWN -> own(parts);
+            case DROP -> drop(parts, index);
+            default -> parts.forEach((shard, part) -> onPart(action, shard, part, index));
+        }
+    }
+
+    private void onPart(HandoffAction action, int shard, HandoffPart part, long index) {
+        long id = part.migrationId();
+        switch (action) {
+            case IMPORT_BEGIN -> {
+                shards.importBegin(shard, id);
+                stagedBytes.set(shard, 0);
+            }
+            case EXPORT_BEGIN -> shards.exportBegin(shard, id);
+            case VERIFY -> shards.verify(shard, id, part.sealedIndex(), part.sealed());
+            // Only a source that has let go makes anybody propose it.
+            case OPEN -> shards.open(shard, id, true);
+            case PURGE -> shards.purge(shard, id);
+            case CLEAN -> {
+                if (shards.abort(shard, id)) {
+                    sealedClients.remove(shard);
+                }
+            }
+            default -> throw new IllegalStateException("entry " + index + " asks for an unknown part of a hand-off");
+        }
+    }
+
+    private GroupRows rows() {
+        GroupRows bound = rows;
+        if (bound == null) {
+            throw new IllegalStateException("no group was given");
+        }
+        return bound;
+    }
+
+    private void seal(Map<Integer, HandoffPart> parts, long index) {
+        TreeMap<Long, byte[]> clients = new TreeMap<>();
+        rows().forEachClient((clientId, window, length) -> {
+            byte[] bytes = new byte[length];
+            window.getBytes(0, bytes);
+            clients.put(clientId, bytes);
+        });
+        Map<Integer, RowDigest> digests = new HashMap<>();
+        parts.forEach((shard, part) -> digests.put(shard, new RowDigest()));
+        digests.keySet().removeIf(shard -> shards.access(shard) != Access.OWNED); // A repetition reads no rows.
+        shardRows.digest(rows().catalog(), digests);
+        digests.forEach((shard, digest) -> {
+            StagedShards.addClients(clients, digest);
+            HandoffPart part = Objects.requireNonNull(parts.get(shard));
+            if (shards.seal(shard, part.migrationId(), index, digest.digest())) {
+                sealedClients.put(shard, clients);
+            }
+        });
+    }
+
+    private void own(Map<Integer, HandoffPart> parts) {
+        Map<Integer, Long> migrationIds = new HashMap<>();
+        parts.forEach((shard, part) -> migrationIds.put(shard, part.migrationId()));
+        beginChange();
+        // The command says that group 0 has committed: only its committed record makes anybody propose it.
+        Set<Integer> owned = shards.own(migrationIds, true);
+        told = owned;
+        owned.forEach(shard -> learnEpoch(shard, parts));
+        endChange();
+    }
+
+    /** The destination has compared its rows twice by now; readers that began before see the rows to their end. */
+    private void drop(Map<Integer, HandoffPart> parts, long index) {
+        BitSet dropped = new BitSet();
+        beginChange();
+        parts.forEach((shard, part) -> {
+            if (shards.drop(shard, part.migrationId(), part.otherGroup())) {
+                dropped.set(shard);
+                sealedClients.remove(shard);
+            }
+        });
+        told = dropped.stream().boxed().collect(Collectors.toSet());
+        dropped.stream().forEach(shard -> learnEpoch(shard, parts));
+        if (!told.isEmpty()) {
+            shardRows.delete(rows().catalog(), dropped, index);
+        }
+        endChange();
+    }
+
+    private void learnEpoch(int shard, Map<Integer, HandoffPart> parts) {
+        epochs[shard] = Objects.requireNonNull(parts.get(shard)).shardEpoch();
+        hasMoved = true;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    private void beginChange() {
+        coverVersion++;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    private void endChange() {
+        publishAnswered();
+        coverVersion++;
+    }
+
+    /** Returns the bytes of chunks that this replica has staged of a shard on its way here. Any thread. */
+    public long stagedBytes(int shard) {
+        return stagedBytes.get(shard);
+    }
+
+    @Override
+    @HotPath
+    public long arrivingBytes() {
+        return staged.bytes();
+    }
+
+    private void onChunk() {
+        ChunkHeader chunkHeader = new ChunkHeader(
+                chunk.migrationId(),
+                chunk.shard(),
+                chunk.from(),
+                chunk.to(),
+                chunk.attempt(),
+                chunk.number(),
+                chunk.rowCount(),
+                chunk.isEnd() == BooleanType.TRUE,
+                (int) chunk.crc());
+        chunk.wrapRowBytes(chunkRows);
+        shards.importChunk(chunkHeader, chunkRows, 0, chunkRows.capacity());
+        stagedBytes.getAndAdd(chunk.shard(), chunkRows.capacity());
+        chunksHash = chunksHash * 31 + chunkHeader.crc();
+    }
+
+    private void published(Set<Integer> changed) {
+        changed.forEach(shard -> views.set(shard, shards.views(shard)));
+        publishAnswered();
+        hash.putIn(changed, chunksHash);
+    }
+
+    private void publishAll() {
+        // Most shards are alike: one object stands for all of those.
+        Map<ShardViews, ShardViews> alike = new HashMap<>();
+        ShardViews last = null;
+        for (int shard = 0; shard < shardCount(); shard++) {
+            if (last == null || !shards.restAlike(shard - 1, shard)) {
+                last = alike.computeIfAbsent(shards.views(shard), first -> first);
+            }
+            views.set(shard, last);
+        }
+        publishAnswered();
+        hash.renew(chunksHash);
+    }
+
+    private void publishAnswered() {
+        AnsweredShards next = AnsweredShards.of(shards, shardCount());
+        if (!next.equals(answered)) {
+            answered = next;
+        }
+    }
+
+    @Override
+    public byte[] save() {
+        return OwnedShardsCodec.encode(
+                new OwnedShardsCodec.Saved(epochs, chunksHash, shards.encode(), staged.encode(), sealedClients));
+    }
+
+    /** Until {@link #loaded} somebody may read stores of the state before with the shards of this one, or the other way round. */
+    @Override
+    public void load(byte[] state) {
+        beginChange();
+        OwnedShardsCodec.Saved saved = OwnedShardsCodec.decode(state, shardCount());
+        System.arraycopy(saved.epochs(), 0, epochs, 0, epochs.length);
+        hasMoved = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
+        chunksHash = saved.chunksHash();
+        shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
+        staged.decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
+        sealedClients.clear();
+        sealedClients.putAll(saved.sealedClients());
+        publishAll();
+    }
+
+    @Override
+    public void loaded() {
+        endChange();
+    }
+
+    @Override
+    public long hash() {
+        return hash.value();
+    }
+}

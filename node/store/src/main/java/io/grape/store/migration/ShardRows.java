@@ -1,0 +1,87 @@
+package io.grape.store.migration;
+
+import io.grape.shards.ShardHash;
+import io.grape.shards.migration.RowDigest;
+import io.grape.store.state.Catalog;
+import io.grape.store.state.Collection;
+import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader.IdFilter;
+import io.grape.vectors.PointReader.Visit;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The rows of some shards in the stores of a group. Stores keep lists of their rows by shard; of those that are in none yet the id is hashed,
+ * and the rest is read only if it is of one of the shards. Thread: the apply agent's.
+ */
+public final class ShardRows {
+    private final int shardBits;
+
+    /** @param shardBits log2 of the number of shards */
+    public ShardRows(int shardBits) {
+        this.shardBits = shardBits;
+    }
+
+    /** Adds the rows of some shards to the digest of each. */
+    public void digest(Catalog catalog, Map<Integer, RowDigest> digests) {
+        if (digests.isEmpty()) {
+            return;
+        }
+        BitSet shards = new BitSet();
+        digests.keySet().forEach(shards::set);
+        for (Collection collection : catalog.all()) {
+            try (StoreReader reader = collection.store().newReader()) {
+                int vectorBytes = collection.dimension() * Float.BYTES;
+                IdFilter ofShards = filter(shards, collection.id());
+                reader.rewindTo(shards);
+                while (next(reader, ofShards)) {
+                    int shard = shardOf(collection.id(), reader.idMost(), reader.idLeast());
+                    Objects.requireNonNull(digests.get(shard))
+                            .row(collection.id(), reader.idMost(), reader.idLeast(), reader.version())
+                            .bytes(reader.vector(), 0, vectorBytes)
+                            .bytes(reader.payload(), 0, reader.payloadLength())
+                            .add();
+                }
+            }
+        }
+    }
+
+    /** Deletes the rows of some shards; readers that began before go on seeing them. */
+    public void delete(Catalog catalog, BitSet shards, long index) {
+        for (Collection collection : catalog.all()) {
+            List<long[]> ids = new ArrayList<>();
+            try (StoreReader reader = collection.store().newReader()) {
+                IdFilter ofShards = filter(shards, collection.id());
+                reader.rewindTo(shards);
+                while (next(reader, ofShards)) {
+                    ids.add(new long[] {reader.idMost(), reader.idLeast()});
+                }
+            }
+            ids.forEach(id -> collection.store().delete(id[0], id[1], index));
+        }
+    }
+
+    private static boolean next(StoreReader reader, IdFilter ofShard) {
+        Visit visit = reader.next(Integer.MAX_VALUE, ofShard);
+        while (visit == Visit.PAUSE) {
+            visit = reader.next(Integer.MAX_VALUE, ofShard);
+        }
+        return visit == Visit.POINT;
+    }
+
+    /** Returns what takes the points of a collection that are of a shard. */
+    IdFilter filter(int shard, int collectionId) {
+        return (most, least) -> shardOf(collectionId, most, least) == shard;
+    }
+
+    private IdFilter filter(BitSet shards, int collectionId) {
+        return (most, least) -> shards.get(shardOf(collectionId, most, least));
+    }
+
+    private int shardOf(int collectionId, long most, long least) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, most, least), shardBits);
+    }
+}

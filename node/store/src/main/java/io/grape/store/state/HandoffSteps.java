@@ -1,0 +1,40 @@
+package io.grape.store.state;
+
+import io.grape.codecs.sbe.HandoffCommandDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MigrationCommandDecoder;
+import io.grape.server.events.Events;
+import org.agrona.DirectBuffer;
+
+/** Tells the flight recorder of hand-offs as their steps are applied. Thread: the apply agent's. */
+final class HandoffSteps {
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MigrationCommandDecoder migration = new MigrationCommandDecoder();
+    private final HandoffCommandDecoder handoff = new HandoffCommandDecoder();
+
+    /** Records a command if it is a step; chunks of rows are too many to be told one by one. */
+    void record(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        boolean isStep =
+                templateId == MigrationCommandDecoder.TEMPLATE_ID || templateId == HandoffCommandDecoder.TEMPLATE_ID;
+        int at = offset;
+        while (isStep && at < offset + length) {
+            recordOne(templateId, index, payload, at);
+            at += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
+        }
+    }
+
+    private void recordOne(int templateId, long index, DirectBuffer payload, int at) {
+        if (templateId == MigrationCommandDecoder.TEMPLATE_ID) {
+            migration.wrapAndApplyHeader(payload, at, header);
+            Events.handoff(
+                    migration.migrationId(),
+                    migration.shard(),
+                    migration.action().name(),
+                    index);
+        } else {
+            handoff.wrapAndApplyHeader(payload, at, header);
+            Events.handoff(
+                    handoff.migrationId(), handoff.shard(), handoff.action().name(), index);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.grape.store;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.config.IndexSettings;
+import io.grape.store.state.Activity;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.state.NodeBudget;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.segment.StoreManifest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CollectionStoresTest {
+    private static final long BUDGET_BYTES = 64L << 20;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void idMapOfALaterStoreDoesNotWaitForWhatTheStartLeftToDo() throws IOException {
+        StoreManifest empty = StoreManifest.empty(new StoreManifest.Sizes(0, 1024, 1 << 20), 0);
+        StoreSection section = new StoreSection(1, 7, new VectorShape(4, Metric.DOT), empty, new int[0][]);
+        Path path = Files.createDirectory(directory.resolve(section.directoryName()));
+        CompletableFuture<Void> restOfTheStart = new CompletableFuture<>();
+        try (CollectionStores stores = new CollectionStores(
+                directory, BUDGET_BYTES, new NodeBudget(BUDGET_BYTES), IndexSettings.defaults(), new Activity())) {
+            stores.started(restOfTheStart::join);
+            try (CollectionStore _ = stores.open(path, section)) {
+                Await.until("the id map", Duration.ofMinutes(1), () -> Files.exists(path.resolve("ids-0")));
+            } finally {
+                restOfTheStart.complete(null);
+            }
+        }
+    }
+}

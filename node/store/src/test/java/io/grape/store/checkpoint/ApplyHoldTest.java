@@ -1,0 +1,54 @@
+package io.grape.store.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.store.state.CollectionStore;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Two snapshots, the second of which is ready before the apply thread has had a turn since the install of the first. */
+class ApplyHoldTest {
+    private final List<String> closed = new ArrayList<>();
+    private final ApplyHold hold = new ApplyHold();
+
+    private PreparedState snapshot(long index) {
+        CollectionStore store = (CollectionStore) Proxy.newProxyInstance(
+                CollectionStore.class.getClassLoader(),
+                new Class<?>[] {CollectionStore.class},
+                (proxy, method, arguments) -> {
+                    closed.add(index + " " + method.getName());
+                    return null;
+                });
+        CheckpointManifest manifest = new CheckpointManifest(1, index, 1, new byte[0], new byte[0], List.of());
+        return new PreparedState(manifest, Map.of(1, store));
+    }
+
+    private void install(PreparedState state) {
+        hold.request();
+        assertThat(hold.mustHold()).isTrue();
+        assertThat(hold.isHeld()).isTrue();
+        hold.release(state);
+    }
+
+    @Test
+    void anApplyThreadThatHeldForOneSnapshotHasNotSaidThatItHoldsForTheNext() {
+        install(snapshot(10));
+        hold.request();
+        assertThat(hold.isHeld()).isFalse();
+        assertThat(hold.mustHold()).isTrue();
+        assertThat(hold.isHeld()).isTrue();
+    }
+
+    @Test
+    void theStoresOfASnapshotThatAnotherOneOvertakesAreClosed() {
+        install(snapshot(10));
+        PreparedState second = snapshot(20);
+        install(second);
+        assertThat(closed).containsExactly("10 discard");
+        assertThat(hold.mustHold()).isFalse();
+        assertThat(hold.take()).isSameAs(second);
+    }
+}

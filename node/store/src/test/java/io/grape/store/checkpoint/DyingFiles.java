@@ -1,0 +1,85 @@
+package io.grape.store.checkpoint;
+
+import io.grape.vectors.segment.StoreImage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The platform's files, until the process dies before the n-th operation that changes or forces one. */
+final class DyingFiles implements CheckpointFiles {
+    private final CheckpointFiles platform = new PlatformCheckpointFiles();
+    private final Thread test = Thread.currentThread();
+    private int left;
+
+    /**
+     * @param operations that are done; deaths are of the test's thread only
+     */
+    DyingFiles(int operations) {
+        left = operations;
+    }
+
+    private void step() {
+        if (Thread.currentThread() == test && left-- == 0) {
+            throw new Died(CheckpointStep.CAPTURED);
+        }
+    }
+
+    @Override
+    public List<Path> list(Path directory, String suffix) throws IOException {
+        return platform.list(directory, suffix);
+    }
+
+    @Override
+    public byte[] read(Path file) throws IOException {
+        return platform.read(file);
+    }
+
+    @Override
+    public void write(Path file, byte[] bytes) throws IOException {
+        step();
+        platform.write(file, bytes);
+    }
+
+    @Override
+    public void makeDirectories(Path directory) throws IOException {
+        step();
+        platform.makeDirectories(directory);
+    }
+
+    @Override
+    public void writeAt(Path file, ByteBuffer bytes, long position) throws IOException {
+        step();
+        platform.writeAt(file, bytes, position);
+    }
+
+    @Override
+    public void forceStore(StoreImage image) {
+        step();
+        platform.forceStore(image);
+    }
+
+    @Override
+    public void force(Path file) throws IOException {
+        step();
+        platform.force(file);
+    }
+
+    @Override
+    public void rename(Path from, Path to) throws IOException {
+        step();
+        platform.rename(from, to);
+    }
+
+    @Override
+    public void forceDirectory(Path directory) throws IOException {
+        step();
+        platform.forceDirectory(directory);
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+        step();
+        platform.delete(path);
+    }
+}

@@ -1,0 +1,82 @@
+package io.grape.store.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.Replies;
+import io.grape.store.state.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a renewal that was given up has left is removed by a checkpoint, while the renewal begins again under the same name. */
+class LeftoverStoreTest {
+    private static final String NAME = "1~7";
+
+    @TempDir
+    Path home;
+
+    private final AtomicReference<CheckpointDirectory> directory = new AtomicReference<>();
+    private final Thread renewal = new Thread(this::beginAgain, "apply");
+
+    private void beginAgain() {
+        try {
+            Path made = directory.get().emptyStore(NAME);
+            Files.createDirectories(made);
+            Files.writeString(made.resolve("segment-0"), "rows");
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** The platform's files; before the leftover goes, the renewal does what it can do by then. */
+    private CheckpointFiles files() {
+        CheckpointFiles platform = new PlatformCheckpointFiles();
+        return (CheckpointFiles) Proxy.newProxyInstance(
+                CheckpointFiles.class.getClassLoader(),
+                new Class<?>[] {CheckpointFiles.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals("delete") && renewal.getState() == Thread.State.NEW) {
+                        renewal.start();
+                        while (renewal.isAlive() && renewal.getState() != Thread.State.BLOCKED) {
+                            Thread.onSpinWait();
+                        }
+                    }
+                    try {
+                        return method.invoke(platform, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    @Test
+    void theFilesOfAStoreThatIsBegunAgainAreNotTakenForWhatAnEarlierAttemptHasLeft() throws Exception {
+        Files.createDirectories(home.resolve("collections").resolve(NAME));
+        directory.set(new CheckpointDirectory(
+                home.resolve("checkpoints"), home.resolve("collections"), files(), CheckpointStep.Listener.NONE));
+        byte[] state = new StateMachine(NoStore::create, new Unheard(), 10, 10).save();
+        CheckpointManifest next = new CheckpointManifest(1, 10, 1, new byte[0], state, List.of());
+        directory.get().removeOthers(next, Set::of);
+        renewal.join();
+        assertThat(home.resolve("collections").resolve(NAME).resolve("segment-0"))
+                .exists();
+    }
+
+    private static final class Unheard implements Replies {
+        @Override
+        public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
+
+        @Override
+        public void refused(long sessionId, long correlationId, ErrorCode code) {}
+    }
+}

@@ -1,0 +1,135 @@
+package io.grape.store.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.FaultException;
+import io.grape.platform.file.PlatformFiles;
+import io.grape.raft.core.membership.Membership;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalConfig;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.store.state.NoStore;
+import io.grape.store.state.StateMachine;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node holds a replica of and damage has left nothing of is not taken for a new group. */
+class LostReplicaTest {
+    private static final int LOST = 1;
+    private static final int OTHER = 2;
+    private static final int NODE = 1;
+    private static final String MARK = "the only record";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aReplicaOfWhichDamageLeftNothingDoesNotBeginAnew() throws IOException {
+        writeAndDamage();
+        try (Journal journal = Journal.openForRepair(config(), new PlatformFiles())) {
+            assertThatThrownBy(() -> LostReplica.refuse(setup(journal, LOST, List.of(1, 2, 3)), null, NODE))
+                    .isInstanceOf(FaultException.class)
+                    .hasMessageContaining("nothing is left in it of group 1")
+                    .hasMessageContaining("move the data directory away");
+            assertThatThrownBy(() -> LostReplica.refuse(setup(journal, LOST, List.of()), reported(List.of(1, 4)), NODE))
+                    .isInstanceOf(FaultException.class);
+            assertAccepted(journal, LOST, List.of(1, 2, 3), reported(List.of(2, 3)));
+            assertAccepted(journal, LOST, List.of(), reported(List.of(2, 3), List.of(NODE)));
+            assertAccepted(journal, LOST, List.of(), null);
+            assertAccepted(journal, OTHER, List.of(1, 2, 3), null);
+        }
+    }
+
+    @Test
+    void aGroupThatIsNewInAWholeJournalBegins() {
+        try (Journal journal = Journal.openForRepair(config(), new PlatformFiles())) {
+            assertAccepted(journal, LOST, List.of(1, 2, 3), null);
+        }
+    }
+
+    private void assertAccepted(Journal journal, int groupId, List<Integer> first, @Nullable GroupReplicas told) {
+        assertThatCode(() -> LostReplica.refuse(setup(journal, groupId, first), told, NODE))
+                .doesNotThrowAnyException();
+    }
+
+    private static GroupReplicas reported(List<Integer> voters) {
+        return reported(voters, List.of());
+    }
+
+    private static GroupReplicas reported(List<Integer> voters, List<Integer> learners) {
+        return new GroupReplicas(LOST, 1, GroupPhase.SERVING, false, voters, 5, voters, learners, List.of());
+    }
+
+    /** One batch has all of the lost group, the next proves that it was forced. */
+    private void writeAndDamage() throws IOException {
+        try (Journal journal = Journal.openForRepair(config(), new PlatformFiles())) {
+            append(journal.group(LOST), MARK);
+            journal.flush();
+            journal.force();
+            append(journal.group(OTHER), "another");
+            journal.flush();
+            journal.force();
+        }
+        try (Stream<Path> files = Files.list(directory.resolve("journal"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                damage(file);
+            }
+        }
+    }
+
+    private static void append(GroupLog log, String text) {
+        UnsafeBuffer payload = new UnsafeBuffer(text.getBytes(StandardCharsets.US_ASCII));
+        log.append(1, 1, (short) 1, payload, 0, payload.capacity());
+        log.hardState(1, NODE, 1);
+    }
+
+    private static void damage(Path file) throws IOException {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        int at = text.indexOf(MARK);
+        if (at >= 0) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.write(ByteBuffer.wrap(new byte[] {'T'}), at);
+            }
+        }
+    }
+
+    private JournalConfig config() {
+        return JournalConfig.defaults(directory.resolve("journal"), NODE, 0)
+                .withSizes(1 << 20, 1 << 19, 1 << 18)
+                .withMinFreeAndSalt(0, 7);
+    }
+
+    private GroupCheckpoints.Setup setup(Journal journal, int groupId, List<Integer> firstMembers) {
+        return new GroupCheckpoints.Setup(
+                new GroupCheckpoints.Directories(directory.resolve("checkpoints"), directory.resolve("collections")),
+                new StateMachine(NoStore::create, new Replica.NoReplies(), 100, 8),
+                (path, section) -> {
+                    throw new AssertionError("no store is opened");
+                },
+                journal,
+                journal.group(groupId),
+                Membership.ofVoters(firstMembers),
+                new GroupCheckpoints.Settings(
+                        Cluster.every(100, 0),
+                        new CheckpointResources(new SendLimits(1 << 20, 1), "test"),
+                        true,
+                        System::nanoTime,
+                        thrown -> {},
+                        step -> {},
+                        "test"));
+    }
+}

@@ -1,0 +1,113 @@
+package io.grape.store.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.shards.migration.ContentDigest;
+import io.grape.shards.migration.RowDigest;
+import io.grape.shards.table.FirstTable;
+import io.grape.store.digest.RowCensus;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.Catalog;
+import io.grape.store.state.CatalogEntry;
+import io.grape.store.state.CollectionShape;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.state.MappedStore;
+import io.grape.store.state.Replies;
+import io.grape.store.state.Shapes;
+import io.grape.store.state.StateMachine;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.VectorShape;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The rows of a shard are the same ones whether the store has lists of them, of some of them, or none. */
+class ShardRowsTest {
+    private static final int SHARD_BITS = 4;
+    private static final int POINTS = 6000;
+
+    @TempDir
+    private Path directory;
+
+    private final ShardRows shardRows = new ShardRows(SHARD_BITS);
+
+    private static final class Silent implements Replies {
+        @Override
+        public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
+
+        @Override
+        public void refused(long sessionId, long correlationId, ErrorCode code) {}
+    }
+
+    private StateMachine machine() {
+        StateMachine machine = new StateMachine(
+                (id, dimension, metric) -> new MappedStore(PointStore.open(
+                        PointStoreConfig.of(directory, new VectorShape(dimension, Shapes.metric(metric)), 1L << 28))),
+                new Silent(),
+                1,
+                1,
+                new OwnedShards(1, FirstTable.of(1 << SHARD_BITS, 1, List.of(0))));
+        ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+        int length = new CatalogEntry(1, 2, List.of(new CollectionShape(1, "points", 2, Metric.DOT))).encode(entry);
+        machine.apply(1, EntryType.COMMAND.value(), entry, 0, length);
+        return machine;
+    }
+
+    private static void upsert(CollectionStore store, long id, long version) {
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
+        vector.putFloat(0, id, ByteOrder.LITTLE_ENDIAN);
+        vector.putFloat(Float.BYTES, version, ByteOrder.LITTLE_ENDIAN);
+        store.upsert(0, id, version, vector, 0, vector, 0, (int) (id % 5));
+    }
+
+    private Map<Integer, ContentDigest> digest(Catalog catalog, int... shards) {
+        Map<Integer, RowDigest> digests = new HashMap<>();
+        for (int shard : shards) {
+            digests.put(shard, new RowDigest());
+        }
+        shardRows.digest(catalog, digests);
+        Map<Integer, ContentDigest> found = new HashMap<>();
+        digests.forEach((shard, rows) -> found.put(shard, rows.digest()));
+        return found;
+    }
+
+    @Test
+    void listsOfRowsChangeNoDigestAndNothingThatIsDeleted() {
+        try (StateMachine machine = machine()) {
+            Catalog catalog = machine.catalog();
+            CollectionStore store = catalog.all().getFirst().store();
+            for (long id = 0; id < POINTS; id++) {
+                upsert(store, id, 1);
+            }
+            Map<Integer, ContentDigest> before = digest(catalog, 3, 7, 11);
+            assertThat(before.get(3).rows()).isPositive();
+
+            RowCensus census = new RowCensus(1 << SHARD_BITS, () -> catalog);
+            census.doWork(POINTS / 2, 0);
+            assertThat(digest(catalog, 3, 7, 11))
+                    .as("half of them are in lists")
+                    .isEqualTo(before);
+            census.doWork(POINTS, 0);
+            assertThat(digest(catalog, 3, 7, 11)).as("all are").isEqualTo(before);
+
+            BitSet dropped = new BitSet();
+            dropped.set(7);
+            shardRows.delete(catalog, dropped, 2);
+            assertThat(digest(catalog, 7).get(7)).isEqualTo(ContentDigest.EMPTY);
+            assertThat(digest(catalog, 3).get(3)).isEqualTo(before.get(3));
+            assertThat(store.size()).isEqualTo(POINTS - before.get(7).rows());
+            census.close();
+        }
+    }
+}

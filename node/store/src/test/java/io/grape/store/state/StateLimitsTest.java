@@ -1,0 +1,68 @@
+package io.grape.store.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.sbe.Metric;
+import io.grape.store.request.Requests;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StateLimitsTest {
+    @TempDir
+    private Path directory;
+
+    private final Requests requests = new Requests();
+
+    private String create(StateMachines state, long client) {
+        return state.apply(requests.knowing(state.index()).create(client, 1, "c" + client, 1, Metric.DOT));
+    }
+
+    @Test
+    void limitsCountFromTheirEntryOnAndTakeNothingAway() {
+        try (StateMachines state = new StateMachines(directory, 10)) {
+            create(state, 1);
+            create(state, 2);
+            state.apply(requests.limits(1, 1));
+
+            assertThat(create(state, 3)).isEqualTo("1: COLLECTION_LIMIT");
+            assertThat(state.machine.catalog().size()).isEqualTo(2);
+            assertThat(state.machine.clientCount()).isEqualTo(2);
+
+            state.apply(requests.limits(3, 3));
+
+            assertThat(create(state, 4)).isEqualTo("1: 3 at 6");
+            assertThat(state.machine.clientCount()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void limitsArePartOfTheHashAndOfWhatIsSaved() {
+        try (StateMachines first = new StateMachines(directory, 10);
+                StateMachines second = new StateMachines(directory, 10)) {
+            first.apply(requests.limits(1, 7));
+            assertThat(second.hash()).isNotEqualTo(first.hash());
+
+            second.machine.load(0, first.machine.save(), _ -> NoStore.INSTANCE);
+
+            assertThat(second.hash()).isEqualTo(first.hash());
+            create(second, 1);
+            create(second, 2);
+            assertThat(second.machine.clientCount()).isOne();
+        }
+    }
+
+    @Test
+    void aStateFromBeforeThereWereLimitsHasThoseOfANewLog() {
+        try (StateMachines state = new StateMachines(directory, 10)) {
+            byte[] saved = state.machine.save();
+            byte[] older = Arrays.copyOf(saved, saved.length - 2 * Integer.BYTES);
+            older[Integer.BYTES] = 3;
+
+            state.machine.load(0, older, _ -> NoStore.INSTANCE);
+
+            assertThat(state.machine.limits()).isEqualTo(new StateLimits(4096, 64));
+        }
+    }
+}
