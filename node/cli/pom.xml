@@ -64,6 +64,7 @@
             <dependencies>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
         </profile>
     </profiles>

@@ -19,6 +19,20 @@
         <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     </dependencies>
+    <build>
+        <plugins>
+            <plugin>
+                <!-- Shares test fixtures with the modules that depend on this one. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <goals><goal>test-jar</goal></goals>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
     <profiles>
         <profile>
             <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->

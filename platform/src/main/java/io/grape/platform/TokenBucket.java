@@ -1,7 +1,7 @@
 package io.grape.platform;
 
 /** A limit on bytes a second, with room for a short burst. Owned by one thread; the clock is the caller's. */
-final class TokenBucket {
+public final class TokenBucket {
     private static final long NS_PER_SECOND = 1_000_000_000;
 
     private final long bytesPerSecond;
@@ -10,14 +10,14 @@ final class TokenBucket {
     private long lastNs;
     private boolean started;
 
-    TokenBucket(long bytesPerSecond, long burstBytes) {
+    public TokenBucket(long bytesPerSecond, long burstBytes) {
         this.bytesPerSecond = bytesPerSecond;
         this.burstBytes = burstBytes;
         this.tokens = burstBytes;
     }
 
     /** Whether anything may go now. */
-    boolean hasTokens(long nowNs) {
+    public boolean hasTokens(long nowNs) {
         long elapsedNs = started ? nowNs - lastNs : 0;
         if (!started || elapsedNs >= NS_PER_SECOND) {
             tokens = burstBytes;
@@ -34,7 +34,7 @@ final class TokenBucket {
     }
 
     /** Takes what went; the balance may become negative. */
-    void take(long bytes) {
+    public void take(long bytes) {
         tokens -= bytes;
     }
 }

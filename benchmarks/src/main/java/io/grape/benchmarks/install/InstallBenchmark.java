@@ -16,6 +16,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.PointBatch;
 import io.grape.client.WriteResult;
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.sbe.Metric;
 import io.grape.store.checkpoint.CheckpointCopy;
 import java.io.IOException;
@@ -202,7 +203,7 @@ public final class InstallBenchmark {
     /** Copies the leader's checkpoint to the disk that the nodes are on. */
     private void backUp(Report report, OpenLoop arrivals, int leader, Path target) {
         CompletableFuture<?> copied =
-                CompletableFuture.runAsync(() -> CheckpointCopy.copy(cluster.dataDirectory(leader), target, null));
+                CompletableFuture.runAsync(() -> CheckpointCopy.copy(cluster.dataDirectory(leader), target, null, ClusterState::savedTable));
         row(report, "while a backup is taken", leader, () -> arrivals.until(copied::isDone));
         copied.join();
     }

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.store.checkpoint.CheckpointCopy;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,9 +32,9 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(data, target, null);
+        List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(data, target, null, ClusterState::savedTable);
         spec.commandLine().getOut().println("backed up " + text(copied) + " to " + target);
-        List<Integer> missing = CheckpointCopy.missing(target);
+        List<Integer> missing = CheckpointCopy.missing(target, ClusterState::savedTable);
         if (!missing.isEmpty()) {
             spec.commandLine()
                     .getOut()

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.raft.core.membership.Membership;
 import io.grape.store.checkpoint.CheckpointCopy;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Membership members = single == null ? null : Membership.ofVoters(List.of(single));
-        List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(backup, data, members);
+        List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(backup, data, members, ClusterState::savedTable);
         spec.commandLine().getOut().println("restored " + BackupCommand.text(copied) + " to " + data);
         int groups =
                 copied.stream().mapToInt(CheckpointCopy.Summary::groupId).max().orElse(0);

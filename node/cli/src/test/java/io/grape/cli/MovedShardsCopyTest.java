@@ -10,15 +10,12 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.FirstTable;
 import io.grape.store.checkpoint.CheckpointCopy;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.TestCheckpoints;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.GroupCommands;
 import io.grape.store.state.NoStore;
-import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
+import io.grape.store.testing.IgnoredReplies;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -45,34 +42,29 @@ class MovedShardsCopyTest {
     }
 
     private void checkpoint(int groupId, long index, GroupCommands commands) {
-        byte[] state = new StateMachine(NoStore::create, new Nobody(), 10, 10, commands).save();
-        new CheckpointDirectory(
-                        data.resolve("checkpoints").resolve(Integer.toString(groupId)),
-                        data.resolve("collections").resolve(Integer.toString(groupId)),
-                        new PlatformCheckpointFiles(),
-                        CheckpointStep.Listener.NONE)
-                .write(new CheckpointManifest(groupId, index, 1, new byte[0], state, List.of()));
+        byte[] state = new StateMachine(NoStore::create, new IgnoredReplies(), 10, 10, commands).save();
+        TestCheckpoints.write(data, groupId, index, state);
     }
 
     @Test
     void aBackupInWhichAMovedShardIsNowhereIsRefusedUntilItsNewOwnerHasTakenACheckpoint() {
         checkpoint(1, 100, new OwnedShards(1, AFTER));
         checkpoint(2, 100, new OwnedShards(2, BEFORE));
-        assertThatThrownBy(() -> CheckpointCopy.copy(data, directory.resolve("early"), null))
+        assertThatThrownBy(() -> CheckpointCopy.copy(data, directory.resolve("early"), null, ClusterState::savedTable))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BACK_PRESSURE))
                 .hasMessageContaining("shard 0 belongs to group 2 by group 0, and group 2 does not have it");
 
         checkpoint(2, 200, new OwnedShards(2, AFTER));
-        assertThat(CheckpointCopy.copy(data, directory.resolve("later"), null)).hasSize(3);
+        assertThat(CheckpointCopy.copy(data, directory.resolve("later"), null, ClusterState::savedTable)).hasSize(3);
     }
 
     @Test
     void aBackupInWhichAMovedShardIsThereTwiceIsRefused() {
         checkpoint(1, 100, new OwnedShards(1, BEFORE));
         checkpoint(2, 100, new OwnedShards(2, AFTER));
-        assertThatThrownBy(() -> CheckpointCopy.copy(data, directory.resolve("copy"), null))
+        assertThatThrownBy(() -> CheckpointCopy.copy(data, directory.resolve("copy"), null, ClusterState::savedTable))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("shard 0 belongs to group 2 by group 0, and group 1 has it");
     }
@@ -92,13 +84,5 @@ class MovedShardsCopyTest {
         assertThat(GrapeCli.run(printer, printer, "backup", "--data", data.toString(), to))
                 .isEqualTo(ExitCode.OK);
         return out.toString();
-    }
-
-    private static final class Nobody implements Replies {
-        @Override
-        public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
-
-        @Override
-        public void refused(long sessionId, long correlationId, ErrorCode code) {}
     }
 }

@@ -2,7 +2,7 @@ package io.grape.cluster;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.server.session.ReplyPublisher;
+import io.grape.store.state.ResponseSender;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -29,7 +29,7 @@ public final class AwaitedWishes<S> {
      * @param correlationId of its request
      * @param replies       where answers go
      */
-    public record Asker(long sessionId, long correlationId, ReplyPublisher replies) {}
+    public record Asker(long sessionId, long correlationId, ResponseSender replies) {}
 
     /**
      * Adds one that was proposed.

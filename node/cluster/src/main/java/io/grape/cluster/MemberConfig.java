@@ -8,8 +8,30 @@ package io.grape.cluster;
  * @param joining  whether it was added to a cluster that others formed
  */
 public record MemberConfig(int nodeId, String endpoint, boolean joining) {
+    /** Largest valid node id. */
+    public static final int MAX_NODE_ID = 32_767;
+
+    /** Maximum length of a DNS name, plus a colon and a port. */
+    private static final int MAX_ENDPOINT_LENGTH = 253 + 6;
+
     /** One of the first members. */
     public MemberConfig(int nodeId, String endpoint) {
         this(nodeId, endpoint, false);
+    }
+
+    /** Returns whether the id and endpoint are valid. An empty endpoint denotes a node that is being removed. */
+    public static boolean isNode(int nodeId, String endpoint) {
+        return nodeId >= 0 && nodeId <= MAX_NODE_ID && (endpoint.isEmpty() || portOf(endpoint) > 0);
+    }
+
+    /** Returns the port of a {@code host:port} endpoint, or -1 if the endpoint is invalid. */
+    public static int portOf(String endpoint) {
+        int colon = endpoint.lastIndexOf(':');
+        int port = -1;
+        boolean isShort = endpoint.length() <= MAX_ENDPOINT_LENGTH;
+        if (isShort && colon > 0 && endpoint.substring(colon + 1).matches("\\d{1,5}")) {
+            port = Integer.parseInt(endpoint.substring(colon + 1));
+        }
+        return port < 1 || port > 65_535 ? -1 : port;
     }
 }

@@ -30,6 +30,7 @@ import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.Ingress;
 import io.grape.server.ingress.LogChanges;
 import io.grape.server.ingress.RequestScope;
+import io.grape.server.metrics.ForegroundLatency;
 import io.grape.server.metrics.GroupView;
 import io.grape.server.metrics.IngressMetrics;
 import io.grape.server.metrics.JournalView;
@@ -190,7 +191,7 @@ final class Assembly {
         HostedGroups groups = hosted(parts, table);
         SessionManager sessions = new SessionManager(
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
-        UpkeepParts upkeep = UpkeepParts.of(config, watched(groups, table), clock);
+        UpkeepParts upkeep = UpkeepParts.of(config.nodeId(), config.timing().heartbeatMs(), config.operation().balance(), watched(groups, table), clock);
         RequestScope scope = scope(journal, parts, upkeep.upkeep());
         ReplicaParts replicas = ReplicaParts.of(config, parts, groups, clusterState(parts.getFirst()), inbound, clock);
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
@@ -227,7 +228,7 @@ final class Assembly {
     }
 
     private UpkeepParts.Watched watched(HostedGroups groups, GroupTable table) {
-        return new UpkeepParts.Watched(groups, table::leaderChanges, digests, instruments.requests(), threads::get);
+        return new UpkeepParts.Watched(groups, table::leaderChanges, digests, new ForegroundLatency(instruments.requests()), threads::get);
     }
 
     private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
@@ -301,7 +302,7 @@ final class Assembly {
     }
 
     private ClusterNodes clusterNodes(GroupParts metadata) {
-        return new ClusterNodes(config, clusterState(metadata));
+        return new ClusterNodes(config.nodeId(), config.members(), clusterState(metadata));
     }
 
     private static ClusterState clusterState(GroupParts metadata) {

@@ -3,7 +3,6 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.Aeron;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
@@ -11,6 +10,7 @@ import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -44,7 +44,7 @@ class AeronCountersTest {
             long index = client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
                     .position()
                     .index();
-            Await.until("the counters follow", Duration.ofSeconds(30), () -> {
+            Wait.until("the counters follow", Duration.ofSeconds(30), () -> {
                 Map<String, Long> all = counters(aeron);
                 return all.getOrDefault("9415 grape 0 group 1 applied", 0L) >= index
                         && all.getOrDefault("9422 grape 0 sessions", 0L) == 1;

@@ -3,12 +3,12 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +58,7 @@ class AskedOfGroupZeroTest {
     }
 
     private static int leaderOfSettledNodes(TestNodes nodes, GrapeClient client) {
-        Await.until("three settled replicas", PATIENCE, () -> group(client).isSettled());
+        Wait.until("three settled replicas", PATIENCE, () -> group(client).isSettled());
         return nodes.node(1).leaderNodeId();
     }
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.Wait;
 import io.grape.vectors.priority.Processors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,8 +37,8 @@ class BoundThreadsTest {
 
         try (GrapeNode node = GrapeNode.launch(
                 config("{pipeline: %d, force: %d, apply: %d, query: %d}".formatted(last, last, first, first)))) {
-            Await.until("a leader", PATIENCE, () -> node.leaderNodeId() == 0);
-            Await.until(
+            Wait.until("a leader", PATIENCE, () -> node.leaderNodeId() == 0);
+            Wait.until(
                     "these threads to be bound, and no others",
                     PATIENCE,
                     () -> boundTo(last).equals(List.of("grape-force-0", "pipeline"))

@@ -3,8 +3,6 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.Repository;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
 import io.grape.client.CollectionInfo;
@@ -22,6 +20,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +97,7 @@ class CollectionOperationsTest {
                 .isGreaterThanOrEqualTo(deleted.position().index());
         grape.client().dropCollection("counted");
         // The group that holds the points hears of it from the one that holds the names.
-        Await.until("the collection is gone", Duration.ofSeconds(30), () -> isUnknown(counted));
+        Wait.until("the collection is gone", Duration.ofSeconds(30), () -> isUnknown(counted));
     }
 
     @Test
@@ -262,12 +261,12 @@ class CollectionOperationsTest {
     void theExampleOfThePageRuns() throws IOException {
         assertThat(CollectionExample.run(grape.client(), points("films", 3))).isEqualTo(3 + 3 + 2);
         String source =
-                Files.readString(Repository.root().resolve("node/runtime/src/test/java/io/grape/node/CollectionExample.java"));
+                Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/CollectionExample.java"));
         String begin = "// PAGE begins\n";
         String end = "\n        // PAGE ends";
         String shown = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
-        assertThat(Files.readString(Repository.root().resolve("docs/collections.md")))
+        assertThat(Files.readString(Path.of("../..", "docs/collections.md")))
                 .contains("```java\n" + shown + "\n```");
     }
 

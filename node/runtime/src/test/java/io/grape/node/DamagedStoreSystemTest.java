@@ -1,12 +1,12 @@
 package io.grape.node;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class DamagedStoreSystemTest {
             int damaged = 2;
             // A log that still holds everything is replayed, and nothing comes from the others.
             CheckpointCounters before = nodes.node(damaged).checkpointCounters(1);
-            Await.until("a checkpoint", PATIENCE, () -> before.taken() > 0);
+            Wait.until("a checkpoint", PATIENCE, () -> before.taken() > 0);
             write(client, points, 0, 500);
             for (String kind : List.of("segment-0", "checkpoints/1", "checkpoints/0")) {
                 nodes.stop(damaged);
@@ -63,15 +63,15 @@ class DamagedStoreSystemTest {
                     continue;
                 }
                 CheckpointCounters counters = nodes.node(damaged).checkpointCounters(1);
-                Await.until("the repair after damage of " + kind, PATIENCE, () -> counters.installed() > 0);
-                Await.until("the end of the repair", PATIENCE, () -> !counters.isUnderRepair());
+                Wait.until("the repair after damage of " + kind, PATIENCE, () -> counters.installed() > 0);
+                Wait.until("the end of the repair", PATIENCE, () -> !counters.isUnderRepair());
             }
             // It counts again: with another one away it is half of the majority.
             nodes.stop(3);
             write(client, points, POINTS, POINTS + 20);
             for (int id = 0; id < POINTS + 20; id += 7) {
                 int wanted = id;
-                Await.until("point " + id + " at the repaired node", PATIENCE, () -> holds(client, points, wanted));
+                Wait.until("point " + id + " at the repaired node", PATIENCE, () -> holds(client, points, wanted));
             }
         }
     }

@@ -2,7 +2,6 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.Repository;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -40,12 +39,12 @@ class EmbeddedGrapeTest {
             assertThat(grape.client().collection("films").points()).isEqualTo(2);
         }
         String source =
-                Files.readString(Repository.root().resolve("node/runtime/src/test/java/io/grape/node/EmbeddedExample.java"));
+                Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/EmbeddedExample.java"));
         String begin = "// PAGE begins\n";
         String end = "\n        // PAGE ends";
         String shown = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
-        assertThat(Files.readString(Repository.root().resolve("docs/embedded.md")))
+        assertThat(Files.readString(Path.of("../..", "docs/embedded.md")))
                 .contains("```java\n" + shown + "\n```");
     }
 

@@ -3,7 +3,6 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -13,6 +12,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.store.testing.Wait;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class FillingDiskSystemTest {
 
             client.dropCollection("points");
 
-            Await.until("the room of what was dropped", PATIENCE, () -> isTaken(client, next, 0));
+            Wait.until("the room of what was dropped", PATIENCE, () -> isTaken(client, next, 0));
         }
     }
 

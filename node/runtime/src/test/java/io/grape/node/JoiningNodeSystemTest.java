@@ -2,7 +2,6 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -15,6 +14,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -78,7 +78,7 @@ class JoiningNodeSystemTest {
     private void join(GrapeClient client, int nodeId) {
         client.admin().addNode(nodeId, members.get(nodeId).endpoint());
         launch(nodeId);
-        Await.until("node " + nodeId + " to hold what group 0 says", PATIENCE, () -> {
+        Wait.until("node " + nodeId + " to hold what group 0 says", PATIENCE, () -> {
             try {
                 ReplicaPlacement placement = client.admin().placement();
                 return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
@@ -99,7 +99,7 @@ class JoiningNodeSystemTest {
             join(client, 2);
         }
         running.remove(0).close();
-        Await.until("a leader without node 0", PATIENCE, () -> running.get(1).leaderNodeId() > 0);
+        Wait.until("a leader without node 0", PATIENCE, () -> running.get(1).leaderNodeId() > 0);
         launch(0);
         try (GrapeClient client = connect(0, 1, 2)) {
             join(client, 3);
@@ -111,7 +111,7 @@ class JoiningNodeSystemTest {
         members.add(new MemberConfig(0, "localhost:" + TestPorts.free(), false));
         launch(0);
         try (GrapeClient client = connect(0)) {
-            Await.until(
+            Wait.until(
                     "a settled node", PATIENCE, () -> client.admin().placement().isSettled());
             client.admin().addNode(1, "localhost:" + TestPorts.free());
             ReplicaPlacement placement = client.admin().placement();
@@ -145,7 +145,7 @@ class JoiningNodeSystemTest {
         launch(0);
         for (int groupId = 0; groupId <= 1; groupId++) {
             CheckpointCounters group = running.get(0).checkpointCounters(groupId);
-            Await.until("the repair of group " + groupId, PATIENCE, () -> !group.isUnderRepair());
+            Wait.until("the repair of group " + groupId, PATIENCE, () -> !group.isUnderRepair());
         }
         try (GrapeClient client = connect(0, 1, 2)) {
             CollectionInfo points = client.collection("points");

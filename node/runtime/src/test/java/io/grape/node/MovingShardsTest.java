@@ -2,7 +2,6 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
 import io.grape.client.CollectionClient;
@@ -16,6 +15,7 @@ import io.grape.client.SearchResult;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.sbe.Metric;
 import io.grape.shards.ShardTable;
+import io.grape.store.testing.Wait;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +93,7 @@ class MovingShardsTest {
                     int shard = random.nextInt(SHARDS);
                     int groupId = 3 - own.shards().table().groupOf(shard);
                     own.shards().move(shard, groupId);
-                    Await.until(
+                    Wait.until(
                             "shard " + shard + " moves",
                             Duration.ofSeconds(60),
                             () -> own.shards().table().groupOf(shard) == groupId);
@@ -197,7 +197,7 @@ class MovingShardsTest {
                 .boxed()
                 .toList();
         going.forEach(shard -> client.shards().move(shard, to));
-        Await.until("every shard to leave and to come", Duration.ofSeconds(60), () -> {
+        Wait.until("every shard to leave and to come", Duration.ofSeconds(60), () -> {
             List<Change> ofOld = follow(from);
             List<Change> ofNew = follow(to);
             return going.stream().allMatch(shard -> {

@@ -2,7 +2,6 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.Repository;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +22,7 @@ class ReadmeTest {
 
     @Test
     void theExampleIsTheOneThatIsCompiled() throws IOException {
-        String source = Files.readString(Repository.root().resolve(SOURCE));
+        String source = Files.readString(Path.of("../..", SOURCE));
         String begin = "// README begins\n";
         String end = "\n        // README ends";
         // Without the last line break, because stripIndent would count the empty line after it.
@@ -32,7 +31,7 @@ class ReadmeTest {
                         .replace("(endpoint)", "(\"localhost:" + NodeConfig.DEFAULT_PORT + "\")")
                 + "\n";
 
-        assertThat(Files.readString(Repository.root().resolve("README.md"))).contains("```java\n" + compiled + "```");
+        assertThat(Files.readString(Path.of("../..", "README.md"))).contains("```java\n" + compiled + "```");
     }
 
     @Test
@@ -52,13 +51,13 @@ class ReadmeTest {
 
     @Test
     void everyFileThatTheReadmePointsToIsThere() throws IOException {
-        String readme = Files.readString(Repository.root().resolve("README.md"));
+        String readme = Files.readString(Path.of("../..", "README.md"));
         Stream<String> links = java.util.regex.Pattern.compile("]\\((?!http|#)([^)#]+)")
                 .matcher(readme)
                 .results()
                 .map(link -> link.group(1));
         assertThat(links)
                 .isNotEmpty()
-                .allSatisfy(link -> assertThat(Repository.root().resolve(link)).exists());
+                .allSatisfy(link -> assertThat(Path.of("../..", link)).exists());
     }
 }

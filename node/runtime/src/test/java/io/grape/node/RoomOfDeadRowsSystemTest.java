@@ -2,7 +2,6 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -14,6 +13,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.server.TestPorts;
 import io.grape.server.http.HttpSettings;
+import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -56,7 +56,7 @@ class RoomOfDeadRowsSystemTest {
                 write(client, points, round);
             }
             int[] last = {round};
-            Await.until("fewer dead rows", PATIENCE, () -> {
+            Wait.until("fewer dead rows", PATIENCE, () -> {
                 if (last[0] < ROUNDS + MORE_ROUNDS) {
                     write(client, points, last[0]++);
                 }
@@ -64,7 +64,7 @@ class RoomOfDeadRowsSystemTest {
                 return deadRows(node) < ROUNDS * POINTS / 2;
             });
             round = last[0] - 1;
-            Await.until("one store", PATIENCE, () -> stores().size() == 1);
+            Wait.until("one store", PATIENCE, () -> stores().size() == 1);
             assertThat(stores().getFirst()).contains("~");
             assertHolds(client, points, round);
         }

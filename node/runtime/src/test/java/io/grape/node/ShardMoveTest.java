@@ -2,13 +2,13 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
+import io.grape.store.testing.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +40,7 @@ class ShardMoveTest {
             AtomicLong writes = new AtomicLong();
             Thread writer = new Thread(() -> write(points, acknowledged, stop, writes));
             writer.start();
-            Await.until("ten writes", Duration.ofSeconds(60), () -> writes.get() >= 10);
+            Wait.until("ten writes", Duration.ofSeconds(60), () -> writes.get() >= 10);
             for (int shard = 0; shard < SHARDS; shard++) {
                 move(client, shard, 3 - client.shards().table().groupOf(shard));
                 check(client, points);
@@ -60,7 +60,7 @@ class ShardMoveTest {
 
     private static void move(GrapeClient client, int shard, int groupId) {
         client.shards().move(shard, groupId);
-        Await.until(
+        Wait.until(
                 "shard " + shard + " moves",
                 Duration.ofSeconds(60),
                 () -> client.shards().table().groupOf(shard) == groupId);

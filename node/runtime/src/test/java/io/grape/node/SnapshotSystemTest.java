@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
@@ -10,6 +9,7 @@ import io.grape.client.WriteResult;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class SnapshotSystemTest {
             CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             write(client, collection, 0, 100);
             // Under load a node may not know the leader for a moment.
-            Await.until(
+            Wait.until(
                     "a leader",
                     PATIENCE,
                     () -> client.node(1).statusAsync(1).join().leaderNodeId() > 0);
@@ -61,11 +61,11 @@ class SnapshotSystemTest {
             write(client, collection, 100, ENTRIES);
             nodes.start(follower);
             CheckpointCounters counters = nodes.node(follower).checkpointCounters(1);
-            Await.until("a snapshot at node " + follower, PATIENCE, () -> counters.installed() > 0);
+            Wait.until("a snapshot at node " + follower, PATIENCE, () -> counters.installed() > 0);
             write(client, collection, ENTRIES, ENTRIES + 50);
             for (int id = 0; id < ENTRIES + 50; id += 37) {
                 int wanted = id;
-                Await.until(
+                Wait.until(
                         "point " + id + " at node " + follower,
                         PATIENCE,
                         () -> holds(client, collection, follower, wanted));

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.node.config.CheckpointSettings;
@@ -9,6 +8,7 @@ import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -59,7 +59,7 @@ public final class TestNode {
     /** Starts it and waits until it leads group 0. */
     public GrapeNode launchToLead() {
         GrapeNode node = launch();
-        Await.until("a leader", PATIENCE, () -> node.leaderNodeId() == config.nodeId());
+        Wait.until("a leader", PATIENCE, () -> node.leaderNodeId() == config.nodeId());
         return node;
     }
 

@@ -3,13 +3,13 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -31,7 +31,7 @@ class UnequalLimitsTest {
                                 GrapeException.class,
                                 ex -> assertThat(ex.code()).isEqualTo(ErrorCode.COLLECTION_LIMIT));
 
-                Await.until("one state of group 0", PATIENCE, () -> states(client) == 1);
+                Wait.until("one state of group 0", PATIENCE, () -> states(client) == 1);
             }
         }
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * entries by a leader that neither has told it of. It could not answer, and so never hear of it. While a stranger leads a group, or for
  * long nobody leads group 0, the nodes that are known are asked. Thread: the pipeline's.
  */
-final class AddressBook {
+public final class AddressBook {
     private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
     private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -68,7 +68,7 @@ final class AddressBook {
     }
 
     /** Returns the book of a node with these groups, group 0 first. */
-    static AddressBook of(int nodeId, ClusterNodes nodes, GroupTable groups, long nowNs) {
+    public static AddressBook of(int nodeId, ClusterNodes nodes, GroupTable groups, long nowNs) {
         List<IntSupplier> leaders = IntStream.range(0, groups.count())
                 .<IntSupplier>mapToObj(slot -> groups.at(slot).status()::leaderNodeId)
                 .toList();

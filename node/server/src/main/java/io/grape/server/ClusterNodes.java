@@ -3,7 +3,6 @@ package io.grape.server;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.NodeRegistry;
-import io.grape.node.config.NodeConfig;
 import io.grape.transport.Peer;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,9 @@ import java.util.TreeMap;
  *
  * <p>Any thread. Looked at in every turn, so the lists are made anew only when the registry is another one.
  */
-final class ClusterNodes {
-    private final NodeConfig config;
+public final class ClusterNodes {
+    private final int localNodeId;
+    private final List<MemberConfig> configured;
     private final ClusterState cluster;
     private volatile Map<Integer, String> heardOf = Map.of();
     private volatile Nodes nodes;
@@ -24,14 +24,15 @@ final class ClusterNodes {
     private record Nodes(
             NodeRegistry registry, Map<Integer, String> heardOf, List<MemberConfig> members, List<Peer> peers) {}
 
-    ClusterNodes(NodeConfig config, ClusterState cluster) {
-        this.config = config;
+    public ClusterNodes(int localNodeId, List<MemberConfig> configured, ClusterState cluster) {
+        this.localNodeId = localNodeId;
+        this.configured = List.copyOf(configured);
         this.cluster = cluster;
         this.nodes = nodes(cluster.registry(), heardOf);
     }
 
     /** Returns the nodes that clients may connect to, this one among them. */
-    List<MemberConfig> members() {
+    public List<MemberConfig> members() {
         return current().members();
     }
 
@@ -59,8 +60,8 @@ final class ClusterNodes {
     boolean learn(Map<Integer, String> told) {
         Map<Integer, String> more = new TreeMap<>(heardOf);
         told.forEach((nodeId, endpoint) -> {
-            boolean isNode = !endpoint.isEmpty() && NodeConfig.isNode(nodeId, endpoint);
-            if (isNode && nodeId != config.nodeId() && !isPeer(nodeId)) {
+            boolean isNode = !endpoint.isEmpty() && MemberConfig.isNode(nodeId, endpoint);
+            if (isNode && nodeId != localNodeId && !isPeer(nodeId)) {
                 more.put(nodeId, endpoint);
             }
         });
@@ -84,14 +85,14 @@ final class ClusterNodes {
     private Nodes nodes(NodeRegistry registry, Map<Integer, String> told) {
         Map<Integer, MemberConfig> all = new TreeMap<>();
         told.forEach((nodeId, endpoint) -> all.put(nodeId, new MemberConfig(nodeId, endpoint, true)));
-        config.members().forEach(member -> all.put(member.nodeId(), member));
+        configured.forEach(member -> all.put(member.nodeId(), member));
         registry.nodes().forEach((nodeId, endpoint) -> {
             if (!endpoint.isEmpty()) {
                 all.put(nodeId, new MemberConfig(nodeId, endpoint, true));
             }
         });
         List<Peer> peers = all.values().stream()
-                .filter(member -> member.nodeId() != config.nodeId())
+                .filter(member -> member.nodeId() != localNodeId)
                 .map(member -> new Peer(member.nodeId(), member.endpoint(), member.endpoint()))
                 .toList();
         List<MemberConfig> members = all.values().stream()

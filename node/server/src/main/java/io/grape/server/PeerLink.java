@@ -22,7 +22,7 @@ import org.agrona.concurrent.NanoClock;
  * The way to and from the other members: chunks of snapshots and of shards take the bulk stream, so that they
  * never stand before a heartbeat. Thread: the pipeline's, for both directions.
  */
-final class PeerLink implements PeerSender, Agent {
+public final class PeerLink implements PeerSender, Agent {
     /** Two chunks of 256 KiB a turn, in fragments: no more is polled while entries wait. */
     private static final int BULK_LIMIT = 256;
 
@@ -35,7 +35,7 @@ final class PeerLink implements PeerSender, Agent {
     private final MessageHandler onBulk = this::onBulk;
 
     /** @param maxLength bytes of the longest chunk that is taken */
-    PeerLink(NodeTransport transport, int maxLength, AddressBook addresses, NanoClock clock) {
+    public PeerLink(NodeTransport transport, int maxLength, AddressBook addresses, NanoClock clock) {
         this.transport = transport;
         this.maxLength = maxLength;
         this.addresses = addresses;
@@ -115,13 +115,13 @@ final class PeerLink implements PeerSender, Agent {
     }
 
     /** Says who takes the chunks; before that they are dropped, and sent again. */
-    void chunksGoTo(Chunks target) {
+    public void chunksGoTo(Chunks target) {
         chunks = target;
     }
 
     /** Takes chunks of shards and of snapshots. */
     @FunctionalInterface
-    interface Chunks {
+    public interface Chunks {
         /** See {@link io.grape.server.ingress.InboundAgent#onChunk}. */
         boolean onChunk(DirectBuffer message, int offset, int length);
     }

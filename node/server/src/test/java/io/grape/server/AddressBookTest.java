@@ -6,12 +6,10 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.FrameCheck;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.FirstTable;
 import io.grape.transport.Peer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,20 +32,7 @@ class AddressBookTest {
         for (int other : known) {
             members.add(new MemberConfig(other, "localhost:" + (9000 + other)));
         }
-        NodeConfig usual = NodeConfig.single(Path.of("unused"), 9);
-        NodeConfig config = new NodeConfig(
-                nodeId,
-                members,
-                usual.dataDirectory(),
-                usual.syncPolicy(),
-                usual.timing(),
-                usual.journal(),
-                usual.aeron(),
-                usual.limits(),
-                usual.groups(),
-                usual.index(),
-                usual.operation());
-        return new ClusterNodes(config, new ClusterState(new ShardRouter(FirstTable.of(16, 1, List.of(nodeId)))));
+        return new ClusterNodes(nodeId, members, new ClusterState(new ShardRouter(FirstTable.of(16, 1, List.of(nodeId)))));
     }
 
     private AddressBook bookOf(int nodeId, ClusterNodes nodes) {

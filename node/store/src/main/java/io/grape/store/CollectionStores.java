@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: {@link #start} before the node runs, {@link #ofGroup} before, what it returns the apply agent's, {@link #open} any.
  */
-final class CollectionStores implements StoreOpener, AutoCloseable {
+public final class CollectionStores implements StoreOpener, AutoCloseable {
     private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MOST_CLOSE_SECONDS = 30;
     private static final Logger LOG = LoggerFactory.getLogger(CollectionStores.class);
@@ -71,7 +71,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
      * @param index       their graphs
      * @param activity    of the node, which linking makes way for
      */
-    CollectionStores(Path directory, long budgetBytes, NodeBudget nodeBudget, IndexSettings index, Activity activity) {
+    public CollectionStores(Path directory, long budgetBytes, NodeBudget nodeBudget, IndexSettings index, Activity activity) {
         this.pacing = new TailPacing(
                 activity,
                 (long) index.tails().deferredMib() << 20,
@@ -106,7 +106,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /** Makes the place, before any store is opened. */
-    void start() {
+    public void start() {
         try {
             DurableFile.makeDirectories(directory);
             VectorsWarmup.removeLeftovers(directory);
@@ -127,7 +127,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
      *
      * @param last what is done when all else is
      */
-    void started(Runnable last) {
+    public void started(Runnable last) {
         running = true;
         background.execute(unlessClosing(warmUp));
         background.execute(
@@ -137,7 +137,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /** Has the collections made ready for searches before any comes; returns what tells any thread whether they are. */
-    BooleanSupplier expectSearches() {
+    public BooleanSupplier expectSearches() {
         builder.expectSearches();
         return builder::isReadyForSearches;
     }
@@ -200,7 +200,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /** Returns what makes the stores of one group. */
-    StoreFactory ofGroup(int groupId) {
+    public StoreFactory ofGroup(int groupId) {
         Path home = directory.resolve(Integer.toString(groupId));
         try {
             DurableFile.makeDirectories(home);
@@ -226,7 +226,7 @@ final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /** Returns what links the points of all stores; each runs on a thread of its own, and ends before the stores are closed. */
-    List<Agent> builders() {
+    public List<Agent> builders() {
         List<Agent> builders = new ArrayList<>(List.of(builder));
         for (int number = 2; number <= index.builders(); number++) {
             builders.add(builder.newHelper(number));

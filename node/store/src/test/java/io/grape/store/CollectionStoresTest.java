@@ -1,11 +1,11 @@
 package io.grape.store;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.state.Activity;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.NodeBudget;
+import io.grape.store.testing.Wait;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.segment.StoreManifest;
@@ -33,7 +33,7 @@ class CollectionStoresTest {
                 directory, BUDGET_BYTES, new NodeBudget(BUDGET_BYTES), IndexSettings.defaults(), new Activity())) {
             stores.started(restOfTheStart::join);
             try (CollectionStore _ = stores.open(path, section)) {
-                Await.until("the id map", Duration.ofMinutes(1), () -> Files.exists(path.resolve("ids-0")));
+                Wait.until("the id map", Duration.ofMinutes(1), () -> Files.exists(path.resolve("ids-0")));
             } finally {
                 restOfTheStart.complete(null);
             }

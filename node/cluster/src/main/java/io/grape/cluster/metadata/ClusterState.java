@@ -348,7 +348,7 @@ public final class ClusterState implements GroupCommands {
     }
 
     /** Returns the shard table in what {@link #save} returned. */
-    static ShardTable savedTable(byte[] state) {
+    public static ShardTable savedTable(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         in.position(2 * Integer.BYTES);
         long epoch = in.getLong();

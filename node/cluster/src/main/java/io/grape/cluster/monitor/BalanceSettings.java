@@ -1,6 +1,7 @@
 package io.grape.cluster.monitor;
 
-import io.grape.node.config.NodeConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 
 /**
  * How shards move between groups, and how replicas are compared.
@@ -17,11 +18,11 @@ public record BalanceSettings(boolean automatic, int mibPerSecond, int digestSec
     /** Checks the values. */
     public BalanceSettings {
         if (mibPerSecond < 1 || mibPerSecond > MOST_MIB_PER_SECOND) {
-            throw NodeConfig.invalid(
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
                     "rebalance.mib-per-s: " + mibPerSecond + " is not within 1 to " + MOST_MIB_PER_SECOND);
         }
         if (digestSeconds < 0) {
-            throw NodeConfig.invalid("rebalance.digest-s: " + digestSeconds + " is below 0");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "rebalance.digest-s: " + digestSeconds + " is below 0");
         }
     }
 

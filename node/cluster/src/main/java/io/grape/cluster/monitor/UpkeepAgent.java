@@ -1,6 +1,5 @@
 package io.grape.cluster.monitor;
 
-import io.grape.server.metrics.ForegroundLatency;
 import io.grape.shards.migration.HandoffThrottle;
 import io.grape.store.digest.GroupDigests;
 import java.util.List;
@@ -27,7 +26,7 @@ public final class UpkeepAgent implements Agent {
     private final List<GroupDigests> digests;
     private final LoadSampler sampler;
     private final HandoffThrottle throttle;
-    private final ForegroundLatency latency;
+    private final RequestLatency latency;
     private final BooleanSupplier isHandingOver;
     private final NanoClock clock;
     private boolean isWalking;
@@ -43,7 +42,7 @@ public final class UpkeepAgent implements Agent {
             List<GroupDigests> digests,
             LoadSampler sampler,
             HandoffThrottle throttle,
-            ForegroundLatency latency,
+            RequestLatency latency,
             BooleanSupplier isHandingOver,
             NanoClock clock) {
         this.digests = List.copyOf(digests);
@@ -91,12 +90,12 @@ public final class UpkeepAgent implements Agent {
 
     /** Where clients ask seldom, an interval is longer, so that it says something. */
     private void measure(long nowNs) {
-        latency.look();
+        latency.sample();
         if (latency.requests() < HandoffThrottle.LEAST_REQUESTS && nowNs - beganNs < LONGEST_INTERVAL_NS) {
             return;
         }
         throttle.measured(latency.p99Ns(), latency.requests(), isHandingOver.getAsBoolean());
-        latency.begin();
+        latency.startInterval();
         beganNs = nowNs;
     }
 

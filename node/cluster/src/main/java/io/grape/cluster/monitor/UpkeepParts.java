@@ -4,9 +4,6 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.HandoffMeter;
 import io.grape.cluster.migration.SealTimes;
 import io.grape.cluster.rebalance.RebalanceSettings;
-import io.grape.node.config.NodeConfig;
-import io.grape.server.metrics.ForegroundLatency;
-import io.grape.server.metrics.RequestMetrics;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.DetectorConfig;
 import io.grape.shards.migration.HandoffThrottle;
@@ -43,24 +40,22 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
      * @param groups   of this node
      * @param leaderChanges grows when one of them has another leader
      * @param digests  of its data groups
-     * @param requests of clients
+     * @param latency  latency of client requests
      * @param threads  of the node by their roles; null for one that does not run yet
      */
     public record Watched(
             HostedGroups groups,
             LongSupplier leaderChanges,
             List<GroupDigests> digests,
-            RequestMetrics requests,
+            RequestLatency latency,
             Function<String, @Nullable Thread> threads) {}
 
     /**
      * Puts it together.
      *
-     * @param config of the node
      * @param clock  monotonic
      */
-    public static UpkeepParts of(NodeConfig config, Watched watched, NanoClock clock) {
-        BalanceSettings settings = config.operation().balance();
+    public static UpkeepParts of(int nodeId, int heartbeatMs, BalanceSettings settings, Watched watched, NanoClock clock) {
         long nowNs = clock.nanoTime();
         HostedGroups groups = watched.groups();
         int shards = groups.router().table().shardCount();
@@ -76,16 +71,16 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
         DetectorConfig detector = new DetectorConfig(
                 usual.threshold(),
                 usual.window(),
-                TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatMs()),
+                TimeUnit.MILLISECONDS.toNanos(heartbeatMs),
                 usual.minDeviationNs(),
                 usual.toleratedPauseNs(),
                 usual.maxStepNs());
         Upkeep upkeep = new Upkeep(
                 groups.router(),
-                new PeerWatch(new Speakers(groups, watched.leaderChanges(), config.nodeId())::now, detector, nowNs),
+                new PeerWatch(new Speakers(groups, watched.leaderChanges(), nodeId)::now, detector, nowNs),
                 watched.digests(),
                 new ClusterLoads(
-                        config.nodeId(),
+                        nodeId,
                         shards,
                         () -> groups.metadata().status().leaderNodeId(),
                         sampler::loads),
@@ -96,7 +91,7 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
                 watched.digests(),
                 sampler,
                 throttle,
-                new ForegroundLatency(watched.requests()),
+                watched.latency(),
                 () -> isHandingOver(groups.metadata()),
                 clock);
         return new UpkeepParts(upkeep, agent);

@@ -17,7 +17,6 @@ import io.grape.codecs.sbe.PlacementReplyEncoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
@@ -27,6 +26,7 @@ import io.grape.shards.replicas.ReplicaMove;
 import io.grape.shards.replicas.ReplicaTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.state.ResponseSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ public final class PlacementRequests implements AdminRequests {
     private final PlacementCommands commands;
     private final PlacementRules rules;
     private final NanoClock clock;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
@@ -75,7 +75,7 @@ public final class PlacementRequests implements AdminRequests {
             Proposals local,
             PlacementRules rules,
             NanoClock clock,
-            ReplyPublisher replies) {
+            ResponseSender replies) {
         this.metadata = metadata;
         this.members = members;
         this.cluster = cluster;

@@ -2,7 +2,7 @@ package io.grape.cluster.rebalance;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
-import io.grape.server.session.ReplyPublisher;
+import io.grape.store.state.ResponseSender;
 
 /** Takes what operators want of rebalancing. Thread: the inbound agent's. */
 @FunctionalInterface
@@ -15,5 +15,5 @@ public interface RebalanceDesk {
      *
      * @return OK if it was answered, else why it is refused
      */
-    ErrorCode answer(RebalanceRequestDecoder request, ReplyPublisher replies);
+    ErrorCode answer(RebalanceRequestDecoder request, ResponseSender replies);
 }

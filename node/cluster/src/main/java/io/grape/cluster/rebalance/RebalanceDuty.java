@@ -11,7 +11,6 @@ import io.grape.codecs.sbe.RebalanceAction;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebalanceWish;
 import io.grape.platform.HotPath;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.shards.ShardTable;
 import io.grape.shards.planner.RebalanceTrigger;
 import io.grape.shards.planner.RebalanceTrigger.Decision;
@@ -23,6 +22,7 @@ import io.grape.shards.rebalance.RunProgress;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
+import io.grape.store.state.ResponseSender;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -224,7 +224,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
     }
 
     @Override
-    public ErrorCode answer(RebalanceRequestDecoder request, ReplyPublisher to) {
+    public ErrorCode answer(RebalanceRequestDecoder request, ResponseSender to) {
         if (!groups.metadata().status().isLeader()) {
             return ErrorCode.NOT_LEADER;
         }

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
-import io.grape.server.session.ReplyPublisher;
-import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.FirstTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.NoStore;
 import io.grape.store.state.StateMachine;
+import io.grape.store.testing.IgnoredReplies;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,7 @@ class SpeakersTest {
     void groupsAreLookedAtAgainOnlyWhenALeaderHasChanged() {
         GroupStatus status = new GroupStatus();
         StateMachine state =
-                new StateMachine(NoStore::create, new ReplyPublisher(new SessionRegistry(), 0, () -> 0), 10, 10);
+                new StateMachine(NoStore::create, new IgnoredReplies(), 10, 10);
         HostedGroups groups = new HostedGroups(
                 List.of(new HostedGroup(0, state, () -> 0, status)),
                 new ShardRouter(FirstTable.of(16, 1, List.of(0, 1, 2))));

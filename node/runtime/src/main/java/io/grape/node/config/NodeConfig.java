@@ -41,11 +41,6 @@ public record NodeConfig(
     /** Port of a node that is told nothing else. */
     public static final int DEFAULT_PORT = 9410;
 
-    private static final int MAX_NODE_ID = 32_767;
-
-    /** The longest name that there can be, and a port. */
-    private static final int MAX_ENDPOINT_LENGTH = 253 + 6;
-
     /** Checks the values and copies the list. */
     public NodeConfig {
         members = List.copyOf(members);
@@ -58,8 +53,8 @@ public record NodeConfig(
             throw invalid("node.id: " + nodeId + " is not among cluster.members " + ids);
         }
         for (int id : ids) {
-            if (id < 0 || id > MAX_NODE_ID) {
-                throw invalid("cluster.members: id " + id + " is not between 0 and " + MAX_NODE_ID);
+            if (id < 0 || id > MemberConfig.MAX_NODE_ID) {
+                throw invalid("cluster.members: id " + id + " is not between 0 and " + MemberConfig.MAX_NODE_ID);
             }
         }
         for (String endpoint : endpoints) {
@@ -73,11 +68,6 @@ public record NodeConfig(
         }
     }
 
-    /** Tells whether a node may have this number and endpoint; an empty endpoint is that of a node that leaves. */
-    public static boolean isNode(int nodeId, String endpoint) {
-        return nodeId >= 0 && nodeId <= MAX_NODE_ID && (endpoint.isEmpty() || portOf(endpoint) > 0);
-    }
-
     /** Returns the members that the cluster was formed with, in ascending order of their ids. */
     public List<Integer> founders() {
         return members.stream()
@@ -88,19 +78,9 @@ public record NodeConfig(
     }
 
     private static void checkEndpoint(String endpoint) {
-        if (portOf(endpoint) < 0) {
+        if (MemberConfig.portOf(endpoint) < 0) {
             throw invalid("cluster.members: endpoint '" + endpoint + "' is not host:port");
         }
-    }
-
-    private static int portOf(String endpoint) {
-        int colon = endpoint.lastIndexOf(':');
-        int port = -1;
-        boolean isShort = endpoint.length() <= MAX_ENDPOINT_LENGTH;
-        if (isShort && colon > 0 && endpoint.substring(colon + 1).matches("\\d{1,5}")) {
-            port = Integer.parseInt(endpoint.substring(colon + 1));
-        }
-        return port < 1 || port > 65_535 ? -1 : port;
     }
 
     static GrapeException invalid(String text) {

@@ -86,7 +86,7 @@ public final class NodeConfigFile {
     }
 
     /** Reads a text. */
-    static NodeConfig parse(String yaml, Path base) {
+    public static NodeConfig parse(String yaml, Path base) {
         return parse(yaml, base, Map.of());
     }
 

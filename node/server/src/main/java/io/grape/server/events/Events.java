@@ -1,7 +1,5 @@
 package io.grape.server.events;
 
-import io.grape.store.events.HandoffEvent;
-import io.grape.store.events.ShardDamageEvent;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.FlightRecorder;
 
@@ -45,20 +43,6 @@ public final class Events {
     public static void checkpointStep(int group, String step) {
         if (FlightRecorder.isInitialized()) {
             CheckpointStepEvent.record(group, step);
-        }
-    }
-
-    /** A step of a hand-off was applied. */
-    public static void handoff(long migration, int shard, String step, long index) {
-        if (FlightRecorder.isInitialized()) {
-            HandoffEvent.record(migration, shard, step, index);
-        }
-    }
-
-    /** Replicas hold different rows of a shard. */
-    public static void shardDamage(int group, int shard, long index) {
-        if (FlightRecorder.isInitialized()) {
-            ShardDamageEvent.record(group, shard, index);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.grape.server.http;
 
-import io.grape.node.config.NodeConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +29,13 @@ public record HttpSettings(
     /** Checks the values. */
     public HttpSettings {
         if (port < PORT_OF_NODE || port > 65_535) {
-            throw NodeConfig.invalid("http.port must be 0 to 65535");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.port must be 0 to 65535");
         }
         if (host.isBlank()) {
-            throw NodeConfig.invalid("http.host: is empty");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.host: is empty");
         }
         if ((keyStore == null) != (passwordFile == null)) {
-            throw NodeConfig.invalid("http.tls-keystore and http.tls-password-file belong together");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.tls-keystore and http.tls-password-file belong together");
         }
     }
 

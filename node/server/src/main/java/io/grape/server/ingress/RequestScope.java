@@ -1,7 +1,6 @@
 package io.grape.server.ingress;
 
 import io.grape.cluster.monitor.Upkeep;
-import io.grape.node.config.NodeTiming;
 import io.grape.shards.ShardRouter;
 import io.grape.store.config.NodeLimits;
 import java.util.function.Function;
@@ -25,10 +24,5 @@ public record RequestScope(
     /** As given, with logs that are shown to nobody. */
     public RequestScope(NodeLimits limits, long maxInFlightBytes, int clientExpiryMs) {
         this(limits, maxInFlightBytes, clientExpiryMs, groupId -> ChangeReader.NONE, Upkeep::none);
-    }
-
-    /** As given, with the default expiry. */
-    public RequestScope(NodeLimits limits, long maxInFlightBytes) {
-        this(limits, maxInFlightBytes, NodeTiming.defaults().clientExpiryMs());
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.server.ingress;
 
+import io.grape.cluster.MemberConfig;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -10,7 +11,6 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
-import io.grape.node.config.NodeConfig;
 import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.request.UpsertView;
@@ -199,7 +199,7 @@ final class WriteCheck {
             return ErrorCode.MALFORMED_MESSAGE;
         }
         String endpoint = change.endpoint();
-        return NodeConfig.isNode(change.nodeId(), endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
+        return MemberConfig.isNode(change.nodeId(), endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
     }
 
     /** Checks a {@code DropCollection}. */

@@ -1,11 +1,12 @@
 package io.grape.server.metrics;
 
+import io.grape.cluster.monitor.RequestLatency;
 import org.HdrHistogram.Histogram;
 
 /**
  * What requests of clients took between two looks. One thread.
  */
-public final class ForegroundLatency {
+public final class ForegroundLatency implements RequestLatency {
     private static final double P99 = 99;
 
     private final RequestMetrics requests;
@@ -18,8 +19,8 @@ public final class ForegroundLatency {
         this.requests = requests;
     }
 
-    /** Looks: what was answered since {@link #begin}. */
-    public void look() {
+    @Override
+    public void sample() {
         total.reset();
         requests.addAnswered(total);
         interval.reset();
@@ -27,19 +28,19 @@ public final class ForegroundLatency {
         interval.subtract(before);
     }
 
-    /** The next interval begins where the one that was looked at ended. */
-    public void begin() {
+    @Override
+    public void startInterval() {
         Histogram spare = before;
         before = total;
         total = spare;
     }
 
-    /** Returns the 99th percentile of the interval, nanoseconds; 0 if nothing was answered. */
+    @Override
     public long p99Ns() {
         return interval.getTotalCount() == 0 ? 0 : interval.getValueAtPercentile(P99);
     }
 
-    /** Returns how many requests were answered in the interval. */
+    @Override
     public long requests() {
         return interval.getTotalCount();
     }

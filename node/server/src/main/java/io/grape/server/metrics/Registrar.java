@@ -28,7 +28,7 @@ public final class Registrar {
      * @param labels of its series
      * @param help   what it counts or measures
      */
-    record Described(String name, String type, List<String> labels, String help) {}
+    public record Described(String name, String type, List<String> labels, String help) {}
 
     /** Hands a labelled value to the scrape. */
     @FunctionalInterface

@@ -7,7 +7,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.ReplyRecorder;
-import io.grape.store.state.Replies;
+import io.grape.store.state.ResponseSender;
 import io.grape.transport.SendOutcome;
 import java.nio.ByteOrder;
 import java.util.function.LongSupplier;
@@ -21,7 +21,7 @@ import org.agrona.MutableDirectBuffer;
  * <p>A reply to a client that does not take it is tried a few times, then counted and dropped: the thread belongs to
  * everyone, and a client that hears nothing asks again under the same sequence.
  */
-public final class ReplyPublisher implements Replies {
+public final class ReplyPublisher implements ResponseSender {
     private static final int ATTEMPTS = 16;
     private static final int BUFFER_BYTES = 2048;
     private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
@@ -96,6 +96,7 @@ public final class ReplyPublisher implements Replies {
      * @param leaderNodeId for {@code NOT_LEADER}; -1 if unknown
      * @param text         for people
      */
+    @Override
     public void refused(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
         refused(sessionId, correlationId, code, leaderNodeId, NO_POINT, NO_VERSION, text);
     }
@@ -136,6 +137,7 @@ public final class ReplyPublisher implements Replies {
     }
 
     /** Offers an encoded reply to a session, if it is open here. Every reply has its correlation id at the same offset. */
+    @Override
     @HotPath
     public void send(long sessionId, DirectBuffer message, int length) {
         Session session = sessions.find(sessionId);

@@ -2,6 +2,7 @@ package io.grape.server.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.events.StoreEvents;
 import java.nio.file.Path;
 import java.util.List;
 import jdk.jfr.Recording;
@@ -30,8 +31,8 @@ class EventsTest {
             Events.force(30_000_000);
             Events.slowRequest("search", false, 150_000_000);
             Events.checkpointStep(1, "MANIFEST_DURABLE");
-            Events.handoff(9, 17, "SEAL", 4711);
-            Events.shardDamage(2, 5, 99);
+            StoreEvents.handoff(9, 17, "SEAL", 4711);
+            StoreEvents.shardDamage(2, 5, 99);
             recording.stop();
             recording.dump(file);
         }

@@ -2,7 +2,7 @@ package io.grape.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
+import io.grape.store.testing.Wait;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -20,7 +20,7 @@ class ClosedRegistryTest {
     @Test
     void nothingOfTheProcessHoldsTheRegistryOfANodeThatIsGone() {
         WeakReference<PrometheusRegistry> registry = registryOfAPageThatWasAskedFor();
-        Await.until("the registry's end", Duration.ofSeconds(30), () -> {
+        Wait.until("the registry's end", Duration.ofSeconds(30), () -> {
             System.gc();
             return registry.get() == null;
         });

@@ -55,7 +55,7 @@ class RequestGateTest {
             replies,
             new InboundRing(8, 4096),
             groups,
-            new RequestScope(NodeLimits.defaults(), 1 << 20),
+            new RequestScope(NodeLimits.defaults(), 1 << 20, 600_000),
             RequestGate.Operators.NONE);
 
     /** A network whose one client takes whatever it is sent. */

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** docs/metrics.md lists what there is; run with -Dgrape.docs.write=true to write it anew. */
-class MetricsPageTest {
+public class MetricsPageTest {
     private static final Path PAGE = Path.of("../../docs/metrics.md");
     private static final String BEGIN = "<!-- begin: written by MetricsPageTest -->\n";
     private static final String END = "<!-- end -->\n";
 
     /** Every metric that a node registers. */
-    static List<Described> all() {
+    public static List<Described> all() {
         PrometheusRegistry registry = new PrometheusRegistry();
         Registrar registrar = new Registrar(registry);
         new NodeMetrics(0, "test", () -> true).register(registrar);

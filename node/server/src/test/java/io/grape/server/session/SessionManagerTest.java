@@ -13,7 +13,6 @@ import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.UpsertDecoder;
-import io.grape.node.config.NodeConfig;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.Principal;
@@ -280,8 +279,8 @@ class SessionManagerTest {
     @Test
     void aClientIsToldOfAllNodesHoweverLongTheirNamesAre() {
         String longest = "n".repeat(253) + ":65535";
-        assertThat(NodeConfig.isNode(63, longest)).isTrue();
-        assertThat(NodeConfig.isNode(63, "n" + longest))
+        assertThat(MemberConfig.isNode(63, longest)).isTrue();
+        assertThat(MemberConfig.isNode(63, "n" + longest))
                 .as("no name is so long")
                 .isFalse();
         members = IntStream.range(0, 64)

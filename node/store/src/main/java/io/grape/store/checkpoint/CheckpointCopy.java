@@ -5,6 +5,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
+import io.grape.shards.ShardTable;
 import io.grape.store.state.StateCodec;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
@@ -34,6 +35,12 @@ public final class CheckpointCopy {
     private static final int ATTEMPTS = 5;
 
     private CheckpointCopy() {}
+
+    /** Extracts the shard table from the metadata group's saved state, whose format the cluster module defines. */
+    @FunctionalInterface
+    public interface ShardTableReader {
+        ShardTable read(byte[] metadataState);
+    }
 
     /** Where a copy is written, and who is told of its steps. */
     private record Target(Path data, CheckpointFiles files, CheckpointStep.Listener steps) {}
@@ -71,16 +78,16 @@ public final class CheckpointCopy {
      *     between the groups' checkpoints; DATA_CORRUPT,
      *     naming file, offset, expected and actual; STORAGE_FULL. What was copied by then is marked as unfinished
      */
-    public static List<Summary> copy(Path from, Path to, @Nullable Membership members) {
-        return copy(from, to, members, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
+    public static List<Summary> copy(Path from, Path to, @Nullable Membership members, ShardTableReader tables) {
+        return copy(from, to, members, tables, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
     }
 
     static List<Summary> copy(
-            Path from, Path to, @Nullable Membership members, CheckpointFiles files, CheckpointStep.Listener steps) {
+            Path from, Path to, @Nullable Membership members, ShardTableReader tables, CheckpointFiles files, CheckpointStep.Listener steps) {
         requireEmpty(to);
         List<Integer> groups = groups(from);
         requireOneCatalog(from, groups);
-        requireOneOwner(from, groups);
+        requireOneOwner(from, groups, tables);
         Target target = new Target(to, files, steps);
         Path mark = to.resolve(UNFINISHED);
         try {
@@ -99,7 +106,7 @@ public final class CheckpointCopy {
             copied.addFirst(copy(from, target, groupId, members));
         }
         requireOneCatalog(to, groups);
-        requireOneOwner(to, groups);
+        requireOneOwner(to, groups, tables);
         try {
             files.delete(mark);
             files.forceDirectory(to);
@@ -173,7 +180,7 @@ public final class CheckpointCopy {
     }
 
     /** A shard that moved between the checkpoints of two groups is in neither of them, or in both. */
-    private static void requireOneOwner(Path from, List<Integer> groups) {
+    private static void requireOneOwner(Path from, List<Integer> groups, ShardTableReader tables) {
         byte[] metadata = StateCodec.commands(newest(from, groups.getFirst()).state());
         if (metadata.length == 0) {
             return;
@@ -182,7 +189,7 @@ public final class CheckpointCopy {
         for (int groupId : groups.subList(1, groups.size())) {
             data.put(groupId, StateCodec.commands(newest(from, groupId).state()));
         }
-        String contradiction = SavedOwners.contradiction(metadata, data);
+        String contradiction = SavedOwners.contradiction(tables.read(metadata), data);
         if (contradiction != null) {
             throw new GrapeException(
                     ErrorCode.BACK_PRESSURE,
@@ -218,12 +225,12 @@ public final class CheckpointCopy {
      *
      * @throws GrapeException as {@link #copy}
      */
-    public static List<Integer> missing(Path backup) {
+    public static List<Integer> missing(Path backup, ShardTableReader tables) {
         List<Integer> groups = groups(backup);
         byte[] metadata = StateCodec.commands(newest(backup, groups.getFirst()).state());
         return metadata.length == 0
                 ? List.of()
-                : SavedOwners.groups(metadata).stream()
+                : SavedOwners.groups(tables.read(metadata)).stream()
                         .filter(groupId -> !groups.contains(groupId))
                         .toList();
     }

@@ -1,6 +1,5 @@
 package io.grape.store.checkpoint;
 
-import io.grape.cluster.metadata.ClusterState;
 import io.grape.shards.ShardTable;
 import io.grape.store.group.OwnedShards;
 import java.util.List;
@@ -9,16 +8,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Who owns which shard by what groups have saved, each at a moment of its own: a shard may have moved in between. */
-public final class SavedOwners {
+final class SavedOwners {
     private SavedOwners() {}
 
     /**
      * Returns the groups that own shards, by ascending id.
      *
-     * @param metadata saved commands of group 0
+     * @param table shard table from the metadata group's checkpoint
      */
-    public static List<Integer> groups(byte[] metadata) {
-        ShardTable table = ClusterState.savedTable(metadata);
+    static List<Integer> groups(ShardTable table) {
         return IntStream.range(0, table.shardCount())
                 .map(table::groupOf)
                 .distinct()
@@ -30,12 +28,11 @@ public final class SavedOwners {
     /**
      * Looks for a shard whose owner by group 0 does not have it, or that another group has as well.
      *
-     * @param metadata saved commands of group 0
+     * @param table shard table from the metadata group's checkpoint
      * @param data     saved commands of data groups, by group id
      * @return what is wrong, for people; null if nothing is
      */
-    public static @Nullable String contradiction(byte[] metadata, Map<Integer, byte[]> data) {
-        ShardTable table = ClusterState.savedTable(metadata);
+    static @Nullable String contradiction(ShardTable table, Map<Integer, byte[]> data) {
         for (Map.Entry<Integer, byte[]> group : data.entrySet()) {
             int groupId = group.getKey();
             OwnedShards owned = new OwnedShards(groupId, table);

@@ -1,6 +1,7 @@
 package io.grape.store.config;
 
-import io.grape.node.config.NodeConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.graph.GraphConfig;
 
@@ -29,7 +30,7 @@ public record IndexSettings(boolean enabled, int minRows, int maxTailMib, int bu
         /** Checks the values. */
         public Tails {
             if (deferredMib < 0 || searchedKib < 1) {
-                throw NodeConfig.invalid(
+                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
                         "index.deferred-tail-mib must be at least 0, index.searched-tail-kib at least 1");
             }
         }
@@ -38,10 +39,10 @@ public record IndexSettings(boolean enabled, int minRows, int maxTailMib, int bu
     /** Checks the values. */
     public IndexSettings {
         if (minRows < 1 || maxTailMib < 1) {
-            throw NodeConfig.invalid("index.min-rows and index.max-tail-mib must be at least 1");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.min-rows and index.max-tail-mib must be at least 1");
         }
         if (builders < 1 || builders > MOST_BUILDERS) {
-            throw NodeConfig.invalid("index.builders must be within 1.." + MOST_BUILDERS);
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.builders must be within 1.." + MOST_BUILDERS);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.grape.store.digest;
 
 import io.grape.codecs.sbe.DigestResultDecoder;
-import io.grape.server.events.Events;
 import io.grape.shards.migration.ContentDigest;
+import io.grape.store.events.StoreEvents;
 import io.grape.store.state.Catalog;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -141,7 +141,7 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
                     each.markIndex(),
                     here.rows(),
                     each.digest().rows());
-            Events.shardDamage(groupId, each.shard(), each.markIndex());
+            StoreEvents.shardDamage(groupId, each.shard(), each.markIndex());
         }
         damaged.set(each.shard(), differs ? 1 : 0);
         return true;

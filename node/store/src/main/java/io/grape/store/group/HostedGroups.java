@@ -112,7 +112,7 @@ public final class HostedGroups {
     }
 
     /** Returns this node's number, or -1 if it is a member of every group. */
-    int nodeId() {
+    public int nodeId() {
         return nodeId;
     }
 

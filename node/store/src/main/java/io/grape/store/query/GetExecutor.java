@@ -8,11 +8,11 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.platform.HotPath;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreReader;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -27,7 +27,7 @@ final class GetExecutor {
     private static final long ABSENT = -1;
 
     private final QueryContext context;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final StoreReaders<StoreReader> readers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
@@ -41,7 +41,7 @@ final class GetExecutor {
     private int vectorsLength;
     private int payloadsLength;
 
-    GetExecutor(QueryContext context, ReplyPublisher replies) {
+    GetExecutor(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.readers = new StoreReaders<>(context.groups(), CollectionStore::newReader, StoreReader::close);
         this.replies = replies;

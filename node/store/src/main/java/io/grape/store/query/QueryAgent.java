@@ -14,9 +14,9 @@ import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.platform.HotPath;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
+import io.grape.store.state.ResponseSender;
 import java.util.List;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -34,7 +34,7 @@ public final class QueryAgent implements Agent {
 
     private final RingBuffer requests;
     private final QueryContext context;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final SearchExecutor searches;
     private final GetExecutor gets;
     private final StatusExecutor statuses;
@@ -54,7 +54,7 @@ public final class QueryAgent implements Agent {
      * @param context  what they read
      * @param replies  the way back; used by this agent alone
      */
-    public QueryAgent(RingBuffer requests, QueryContext context, ReplyPublisher replies) {
+    public QueryAgent(RingBuffer requests, QueryContext context, ResponseSender replies) {
         this.requests = requests;
         this.context = context;
         this.replies = replies;

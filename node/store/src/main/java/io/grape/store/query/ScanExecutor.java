@@ -8,10 +8,10 @@ import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ScrollDecoder;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreScanner;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -30,7 +30,7 @@ final class ScanExecutor {
     private static final int FIXED_BYTES = 256;
 
     private final QueryContext context;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final StoreReaders<StoreScanner> scanners;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
@@ -44,7 +44,7 @@ final class ScanExecutor {
 
     private final CoverPin pin;
 
-    ScanExecutor(QueryContext context, ReplyPublisher replies) {
+    ScanExecutor(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.scanners = new StoreReaders<>(context.groups(), CollectionStore::newScanner, StoreScanner::close);
         this.replies = replies;

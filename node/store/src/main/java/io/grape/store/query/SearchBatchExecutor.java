@@ -5,10 +5,10 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyEncoder;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.ResponseSender;
 import io.grape.store.state.Shapes;
 import io.grape.store.state.StoreSearcher;
 import io.grape.vectors.model.Reason;
@@ -24,7 +24,7 @@ final class SearchBatchExecutor {
     private static final int FIXED_BYTES = 256;
 
     private final QueryContext context;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final StoreReaders<StoreSearcher> searchers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer found = new ExpandableDirectByteBuffer(4096);
@@ -41,7 +41,7 @@ final class SearchBatchExecutor {
 
     private final CoverPin pin;
 
-    SearchBatchExecutor(QueryContext context, ReplyPublisher replies) {
+    SearchBatchExecutor(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.searchers = new StoreReaders<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
         this.pin = new CoverPin(context.groups().metadata());

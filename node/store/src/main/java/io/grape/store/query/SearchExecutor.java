@@ -7,11 +7,11 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.platform.HotPath;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.shards.ShardCover;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.ResponseSender;
 import io.grape.store.state.Shapes;
 import io.grape.store.state.StoreSearcher;
 import io.grape.vectors.model.Reason;
@@ -26,7 +26,7 @@ final class SearchExecutor {
     static final int MOST_HITS = 65_534;
 
     private final QueryContext context;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final StoreReaders<StoreSearcher> searchers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final VectorCheck vectorCheck = new VectorCheck();
@@ -38,7 +38,7 @@ final class SearchExecutor {
     private final CoverPin pin;
     private HostedGroup group;
 
-    SearchExecutor(QueryContext context, ReplyPublisher replies) {
+    SearchExecutor(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.searchers = new StoreReaders<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
         this.replies = replies;

@@ -9,11 +9,11 @@ import io.grape.codecs.sbe.RouteReplyEncoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.raft.pipeline.GroupStatus;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTableCodec;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StateSample;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -21,7 +21,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 /** Answers {@code Status} and {@code RouteQuery}. Thread: the query agent's. */
 final class StatusExecutor implements ShardTableCodec.Leaders {
     private final QueryContext context;
-    private final ReplyPublisher replies;
+    private final ResponseSender replies;
     private final long processId = ProcessHandle.current().pid();
     private final StateSample sample = new StateSample();
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
@@ -32,7 +32,7 @@ final class StatusExecutor implements ShardTableCodec.Leaders {
     private final RouteQueryDecoder route = new RouteQueryDecoder();
     private final RouteReplyEncoder routeReply = new RouteReplyEncoder();
 
-    StatusExecutor(QueryContext context, ReplyPublisher replies) {
+    StatusExecutor(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.replies = replies;
     }

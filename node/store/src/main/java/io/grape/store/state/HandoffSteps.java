@@ -3,7 +3,7 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.HandoffCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationCommandDecoder;
-import io.grape.server.events.Events;
+import io.grape.store.events.StoreEvents;
 import org.agrona.DirectBuffer;
 
 /** Tells the flight recorder of hand-offs as their steps are applied. Thread: the apply agent's. */
@@ -26,14 +26,14 @@ final class HandoffSteps {
     private void recordOne(int templateId, long index, DirectBuffer payload, int at) {
         if (templateId == MigrationCommandDecoder.TEMPLATE_ID) {
             migration.wrapAndApplyHeader(payload, at, header);
-            Events.handoff(
+            StoreEvents.handoff(
                     migration.migrationId(),
                     migration.shard(),
                     migration.action().name(),
                     index);
         } else {
             handoff.wrapAndApplyHeader(payload, at, header);
-            Events.handoff(
+            StoreEvents.handoff(
                     handoff.migrationId(), handoff.shard(), handoff.action().name(), index);
         }
     }

@@ -88,7 +88,7 @@ class CopyCrashScenario {
             ForgetfulDisk disk = new ForgetfulDisk(to);
             died = false;
             try {
-                CheckpointCopy.copy(data, to, null, disk, dieAt(step, time));
+                CheckpointCopy.copy(data, to, null, Replica.NO_SHARD_TABLE, disk, dieAt(step, time));
             } catch (Died expected) {
                 died = true;
             }
@@ -119,7 +119,7 @@ class CopyCrashScenario {
             Path to = directory.resolve("copy-" + room);
             FullDisk disk = new FullDisk(room);
             try {
-                CheckpointCopy.copy(data, to, null, disk, CheckpointStep.Listener.NONE);
+                CheckpointCopy.copy(data, to, null, Replica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
                 failed = false;
             } catch (FaultException ex) {
                 assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);
@@ -127,7 +127,7 @@ class CopyCrashScenario {
                 assertThatThrownBy(() -> CheckpointCopy.verify(to)).isInstanceOf(GrapeException.class);
                 disk.room(Long.MAX_VALUE);
                 disk.delete(to);
-                CheckpointCopy.copy(data, to, null, disk, CheckpointStep.Listener.NONE);
+                CheckpointCopy.copy(data, to, null, Replica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
             }
             assertThat(CheckpointCopy.verify(to)).isEqualTo(whole);
             disk.delete(to);
@@ -137,7 +137,7 @@ class CopyCrashScenario {
     @Test
     void aFlippedBitAnywhereInABackupIsFoundOrWasOfNoUse() throws IOException {
         Path backup = directory.resolve("backup");
-        List<CheckpointCopy.Summary> whole = CheckpointCopy.copy(data, backup, null);
+        List<CheckpointCopy.Summary> whole = CheckpointCopy.copy(data, backup, null, Replica.NO_SHARD_TABLE);
         List<Path> files;
         try (Stream<Path> all = Files.walk(backup)) {
             files = all.filter(Files::isRegularFile).toList();

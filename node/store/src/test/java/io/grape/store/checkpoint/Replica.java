@@ -38,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One replica with everything but threads and network: the test turns its agents by hand, on a clock of its own. */
 final class Replica implements AutoCloseable {
+    /** These replicas save no metadata state, so a backup must never try to read a shard table. */
+    static final CheckpointCopy.ShardTableReader NO_SHARD_TABLE = state -> {
+        throw new AssertionError("Unexpected metadata state");
+    };
+
     static final int SEGMENT_ROWS = 64;
     private static final int EXTENT_BYTES = 1 << 17;
 

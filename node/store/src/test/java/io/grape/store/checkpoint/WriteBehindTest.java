@@ -67,7 +67,7 @@ class WriteBehindTest {
         }
 
         List<CheckpointCopy.Summary> copied =
-                CheckpointCopy.copy(data, directory.resolve("backup"), null, disk, CheckpointStep.Listener.NONE);
+                CheckpointCopy.copy(data, directory.resolve("backup"), null, Replica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
 
         assertThat(copied.getFirst().bytes()).isGreaterThan(2L * MOST_UNFORCED_BYTES);
         assertLittleWasUnforced();

@@ -1,0 +1,17 @@
+package io.grape.store.state;
+
+import io.grape.codecs.sbe.ErrorCode;
+import org.agrona.DirectBuffer;
+
+/** Sends responses to client sessions. Responses to closed sessions are dropped. Each thread uses its own instance. */
+public interface ResponseSender extends Replies {
+    /** Sends the encoded response in the first {@code length} bytes of {@code message}. */
+    void send(long sessionId, DirectBuffer message, int length);
+
+    /**
+     * Rejects a request with a specific error message.
+     *
+     * @param leaderNodeId leader to redirect to for {@code NOT_LEADER}, or -1 if unknown
+     */
+    void refused(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text);
+}
