@@ -32,7 +32,6 @@ final class JraftMember {
     private JraftMember() {}
 
     public static void main(String[] arguments) throws Exception {
-        MemberPriority.raise();
         PeerId self = PeerId.parsePeer(arguments[0]);
         Configuration members = new Configuration();
         members.parse(arguments[1]);

@@ -33,7 +33,6 @@ final class RatisMember {
     private RatisMember() {}
 
     public static void main(String[] arguments) throws Exception {
-        MemberPriority.raise();
         RaftProperties properties = properties(Boolean.parseBoolean(arguments[3]));
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(

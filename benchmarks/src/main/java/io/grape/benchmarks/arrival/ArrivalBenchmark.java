@@ -16,7 +16,6 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorShape;
-import io.grape.vectors.priority.ThreadPriority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -63,10 +62,9 @@ public final class ArrivalBenchmark {
      * @param searches a second, of one thread
      * @param beam     of each search
      * @param seconds  of each stretch
-     * @param nice     added to the value of the threads that search and write, where the system allows it
      * @param rounds   at least one
      */
-    public record Settings(int arrivals, int searches, int beam, double seconds, int nice, int rounds) {
+    public record Settings(int arrivals, int searches, int beam, double seconds, int rounds) {
         /** Whether the files are forced in a round, counted from 0. */
         boolean forcesIn(int round) {
             return round % Math.max(1, (int) (SECONDS_A_FORCE / seconds)) == 0;
@@ -86,7 +84,7 @@ public final class ArrivalBenchmark {
     }
 
     /** Only the last round waits until all points are linked. */
-    private record Round(int before, int nice, Stretch idle, Stretch busy, Optional<Stretch> linked) {}
+    private record Round(int before, Stretch idle, Stretch busy, Optional<Stretch> linked) {}
 
     private ArrivalBenchmark(
             VectorSet set, Settings settings, VectorCollection collection, PointFeed feed, PrintWriter out) {
@@ -124,12 +122,10 @@ public final class ArrivalBenchmark {
             throws IOException {
         Directories.remove(directory);
         VectorShape shape = new VectorShape(set.dimension(), set.angular() ? Metric.COSINE : Metric.EUCLIDEAN);
-        try (ExecutorService pages = Executors.newSingleThreadExecutor(ThreadPriority.ordinary("pages"));
+        try (ExecutorService pages = Executors.newSingleThreadExecutor();
                 VectorCollection collection = VectorCollection.open(
                         PointStoreConfig.of(directory, shape, BUDGET_BYTES).helpedBy(pages),
                         IndexConfig.of(set.dimension()))) {
-            // As in a node, it has the priority of the thread that writes.
-            pages.execute(() -> ThreadPriority.add(settings.nice()));
             PointFeed feed = new PointFeed(collection, FloatRows.map(set.baseFile(), set.dimension()), set.dimension());
             return new ArrivalBenchmark(set, settings, collection, feed, out).measure(linked, round);
         } finally {
@@ -149,8 +145,6 @@ public final class ArrivalBenchmark {
             // What searches run while rows wait is other code, which has to be compiled too.
             arrive(schedule, settings.seconds() / 2);
             awaitLinked(links);
-            // Only now, as a node does when its kernels are compiled. The thread that writes inherits it.
-            int nice = ThreadPriority.add(settings.nice()) ? settings.nice() : 0;
             double idleRecall = schedule.recall();
             SearchSchedule.Outcome idle = schedule.run(settings.searches(), settings.seconds());
             int before = feed.added();
@@ -164,9 +158,7 @@ public final class ArrivalBenchmark {
                 after = Optional.of(
                         new Stretch(schedule.run(settings.searches(), settings.seconds()), 0, 0, schedule.recall()));
             }
-            return new Round(before, nice, new Stretch(idle, 0, 0, idleRecall), arriving, after);
-        } finally {
-            ThreadPriority.reset();
+            return new Round(before, new Stretch(idle, 0, 0, idleRecall), arriving, after);
         }
     }
 
@@ -186,10 +178,7 @@ public final class ArrivalBenchmark {
                 this::forceFiles,
                 CompletableFuture.delayedExecutor(
                         (long) (settings.seconds() * 1_000 / 2),
-                        TimeUnit.MILLISECONDS,
-                        work -> ThreadPriority.ordinary("forces")
-                                .newThread(work)
-                                .start()));
+                        TimeUnit.MILLISECONDS));
         SearchSchedule.Outcome outcome = arrive(schedule, settings.seconds());
         forced.join();
         return outcome;
@@ -223,7 +212,6 @@ public final class ArrivalBenchmark {
     private void linker(Background.Ended ended) {
         IndexBuilder builder = new IndexBuilder();
         builder.add(collection);
-        builder.onStart();
         // As in a node. A virtual machine's core that sleeps for less stays busy on its host.
         IdleStrategy idle =
                 new BackoffIdleStrategy(0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(50));
@@ -280,7 +268,6 @@ public final class ArrivalBenchmark {
                 .fact("searches", settings.searches() + " a second from one thread; latency from the intended time")
                 .fact("beam", Integer.toString(settings.beam()))
                 .fact("rounds", Integer.toString(settings.rounds()))
-                .fact("nice value of those that search and write", Integer.toString(last.nice()))
                 .fact("threads", "one searches and never sleeps, one writes, one links");
     }
 }

@@ -67,7 +67,7 @@ public final class BalanceBenchmark {
     public static Report run(Path directory, int nodes, double seconds) throws IOException {
         Wanted wanted =
                 new Wanted(nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_HEAP, "index:\n  enabled: false\n");
-        try (BenchCluster cluster = BenchCluster.startUnbound(directory, wanted);
+        try (BenchCluster cluster = BenchCluster.start(directory, wanted);
                 GrapeClient client = cluster.connectBusy(BenchCluster.PATIENCE)) {
             return new BalanceBenchmark(cluster, client)
                     .measure(seconds)

@@ -45,13 +45,6 @@ final class ArrivalsCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(
-            names = "--nice",
-            defaultValue = "-10",
-            description =
-                    "Of the threads that search and write, where the system allows it (default: ${DEFAULT-VALUE}, as in a busy node).")
-    private int nice;
-
-    @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
@@ -67,8 +60,8 @@ final class ArrivalsCommand implements Callable<Integer> {
                 work,
                 bench.isQuick() ? 30_000 : Integer.MAX_VALUE);
         ArrivalBenchmark.Settings settings = bench.isQuick()
-                ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2, nice, 1)
-                : new ArrivalBenchmark.Settings(rate, searches, beam, seconds, nice, rounds);
+                ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2, 1)
+                : new ArrivalBenchmark.Settings(rate, searches, beam, seconds, rounds);
         bench.finish(ArrivalBenchmark.run(prepared, work.resolve("arrivals"), settings, bench.writer()), "arrivals");
         return 0;
     }

@@ -5,7 +5,6 @@ import io.grape.cli.demo.ClusterWatch;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.cli.demo.cluster.ProcessorDeal;
 import io.grape.client.BatchIngestor;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
@@ -103,23 +102,6 @@ public final class BenchCluster implements AutoCloseable {
         LocalCluster cluster = create(directory, wanted);
         cluster.startAll();
         return new BenchCluster(cluster);
-    }
-
-    /** As {@link #start}, for nodes that are compared with each other: five cannot be bound alike to two processors. */
-    public static BenchCluster startUnbound(Path directory, Wanted wanted) throws IOException {
-        LocalCluster cluster = create(directory, wanted);
-        unbind(directory, wanted.nodes());
-        cluster.startAll();
-        return new BenchCluster(cluster);
-    }
-
-    /** Takes the bindings to processors out of the configurations of a local cluster that has not started yet. */
-    public static void unbind(Path directory, int nodes) throws IOException {
-        ProcessorDeal deal = ProcessorDeal.among(nodes);
-        for (int node = 1; node <= nodes; node++) {
-            Path file = configuration(directory, node);
-            Files.writeString(file, Files.readString(file).replace(deal.section(node), ""));
-        }
     }
 
     private static LocalCluster create(Path directory, Wanted wanted) throws IOException {

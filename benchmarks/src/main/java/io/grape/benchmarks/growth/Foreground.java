@@ -1,6 +1,5 @@
 package io.grape.benchmarks.growth;
 
-import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.client.CollectionInfo;
@@ -78,9 +77,9 @@ final class Foreground {
         AtomicReference<Outcome> written = new AtomicReference<>();
         AtomicBoolean stop = new AtomicBoolean();
         Thread writer =
-                new Thread(() -> written.set(ClientPriority.whileSending(() -> writes.until(stop::get))), "writes");
+                new Thread(() -> written.set(writes.until(stop::get)), "writes");
         writer.start();
-        Outcome searched = ClientPriority.whileSending(() -> searches.until(ended));
+        Outcome searched = searches.until(ended);
         stop.set(true);
         try {
             writer.join();

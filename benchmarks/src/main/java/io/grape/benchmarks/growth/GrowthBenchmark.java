@@ -2,7 +2,6 @@ package io.grape.benchmarks.growth;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Wanted;
-import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.growth.Foreground.Seen;
@@ -143,7 +142,6 @@ public final class GrowthBenchmark {
                     new Foreground(client, collection, settings.points(), settings.searches(), settings.writes());
             ingest(client, collection, foreground);
             cluster.awaitLinked(PATIENCE); // or the phase before, which the others are compared with, would be slower
-            ClientPriority.ofPollers(users, cluster.size());
             var _ = data.look();
             say("points are there; the phase before begins");
             stretch(foreground, settings.seconds() / 2); // warms up

@@ -39,7 +39,6 @@ final class AeronMember {
     private AeronMember() {}
 
     public static void main(String[] arguments) {
-        MemberPriority.raise();
         int member = Integer.parseInt(arguments[0]);
         List<Integer> ports =
                 Stream.of(arguments[1].split(",")).map(Integer::valueOf).toList();

@@ -74,7 +74,6 @@ final class BareContender implements Contender {
 
     /** A member. Arguments: its directory, whether it forces, whether it stores, its port, then the ports of all three. */
     public static void main(String[] arguments) throws IOException {
-        MemberPriority.raise();
         Path home = Path.of(arguments[0]);
         try (BareStore store = new BareStore(home.resolve("points"))) {
             BareMember member = new BareMember(

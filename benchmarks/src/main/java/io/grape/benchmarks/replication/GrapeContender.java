@@ -1,6 +1,5 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -45,8 +44,6 @@ final class GrapeContender implements Contender {
         public Contender start(Path directory) throws IOException {
             ClusterSpec spec = new ClusterSpec(ReplicationBenchmark.MEMBERS, directory, program(), policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
-            // No thread of the peers is bound to a processor, so none of ours is.
-            BenchCluster.unbind(directory, spec.nodes());
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");
                 String text = Files.readString(file).replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");

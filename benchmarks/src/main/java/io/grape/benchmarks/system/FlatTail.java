@@ -3,8 +3,6 @@ package io.grape.benchmarks.system;
 import io.grape.benchmarks.cluster.Background;
 import io.grape.benchmarks.cluster.Background.Ended;
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Wanted;
-import io.grape.benchmarks.cluster.ClientPriority;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.Baseline;
@@ -117,7 +115,6 @@ final class FlatTail {
                         "phases",
                         "each begins with every point in a graph; but for the recovery, before which " + toMiss()
                                 + " points are written that the node missed");
-        ClientPriority.ofPollers(report, Wanted.THREE.nodes());
         search(2_000_000_000L, settings.seconds() / 4); // warms up
         phase(report, progress, "idle", null);
         for (String time : List.of("", ", again")) {
@@ -162,7 +159,7 @@ final class FlatTail {
     }
 
     private Outcome search(long first, double seconds) {
-        return ClientPriority.whileSending(() -> loop(first).run(seconds));
+        return loop(first).run(seconds);
     }
 
     private OpenLoop loop(long first) {

@@ -22,7 +22,7 @@ final class ArrivalBenchmarkTest {
 
     @Test
     void searchesOfAllRoundsAreCountedTogether() throws IOException {
-        Report report = run(new ArrivalBenchmark.Settings(2_000, 200, 32, 0.5, 0, 2));
+        Report report = run(new ArrivalBenchmark.Settings(2_000, 200, 32, 0.5, 2));
 
         StringWriter table = new StringWriter();
         report.print(new PrintWriter(table, true));
@@ -34,7 +34,7 @@ final class ArrivalBenchmarkTest {
 
     @Test
     void whatWouldLeaveNothingToSearchIsRefused() {
-        assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5, 0, 1)))
+        assertThatThrownBy(() -> run(new ArrivalBenchmark.Settings(20_000, 200, 32, 0.5, 1)))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("lower --seconds or --rate");
     }

@@ -202,12 +202,12 @@ final class Assembly {
         waiting.queryWhen(() -> queries.size() > 0);
         stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
         run(
-                NodeThreads.watching(upkeep.agent(), instruments.budget().disk(), threads::get),
+                NodeThreads.together(upkeep.agent().roleName(), List.of(upkeep.agent(), instruments.budget().disk())),
                 NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
         run(force, waiting.force());
         run(GroupParts.applySide(parts, table, clock), waiting.apply());
         QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
-        run(new NodeThreads.Searching(query), waiting.query());
+        run(query, waiting.query());
         List<Agent> followers = List.of(
                 progress,
                 JournalMaintenance.of(journal, table),
@@ -405,7 +405,7 @@ final class Assembly {
     private void run(Agent agent, IdleStrategy idle) {
         AgentRunner runner = new AgentRunner(idle, fatal, null, agent);
         AgentRunner.startOnThread(runner, work -> {
-            Thread thread = NodeThreads.thread(config, agent, work, idle);
+            Thread thread = NodeThreads.thread(config, agent, work);
             thread.setUncaughtExceptionHandler((_, thrown) -> fatal.stop(thrown));
             threads.put(agent.roleName(), thread);
             return thread;

@@ -65,7 +65,6 @@ public final class GrapeNode implements AutoCloseable {
     public static GrapeNode launch(NodeConfig config, Formation formation, NodeSeams seams) {
         NodeThreads.requireProcessors(config.aeron());
         GrapeNode node = new GrapeNode(config);
-        NodeThreads.jvmGoesFirst();
         try {
             Instruments instruments = new Instruments(config, node.fatal, version());
             node.instruments = instruments;

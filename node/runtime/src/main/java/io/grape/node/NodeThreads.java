@@ -1,29 +1,21 @@
 package io.grape.node;
 
-import io.grape.cluster.monitor.ThreadTimes;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.AeronSettings;
 import io.grape.node.config.NodeConfig;
-import io.grape.platform.HotPath;
 import io.grape.raft.journal.ForceAgent;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.raft.pipeline.GroupTable;
-import io.grape.store.query.QueryAgent;
-import io.grape.store.state.DiskRoom;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.WakeableIdle;
-import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.priority.Processors;
-import io.grape.vectors.priority.ThreadPriority;
-import io.grape.vectors.priority.TimeSlice;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -31,7 +23,6 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,12 +56,6 @@ final class NodeThreads {
 
     private static final long INDEX_REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /**
-     * Added to the nice value of threads that clients wait for. What else there is, the compilers above all, is more threads than a small machine has
-     * cores, and each would have the same share.
-     */
-    static final int FIRST = -10;
-
     private static final int MOST_STOP_MS = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
@@ -100,17 +85,6 @@ final class NodeThreads {
         force.restsFor(forcesAtOnce ? LONGEST_REST_NS : REST_NS);
         apply.restsFor(REST_NS);
         query.restsFor(LONGEST_REST_NS);
-    }
-
-    /** Has those of the JVM's own threads go first that the threads of a node wait for. */
-    static void jvmGoesFirst() {
-        int changed = ThreadPriority.setOfJvm(FIRST);
-        LOG.debug("threads={} of the JVM have the priority of those that clients wait for", changed);
-    }
-
-    /** Returns an agent that also looks at the disk, and sees to it that the second compiler is not kept from the cores. */
-    static Agent watching(Agent agent, DiskRoom disk, Function<String, @Nullable Thread> threads) {
-        return together(agent.roleName(), List.of(agent, disk, new CompilerShare(threads)));
     }
 
     /** Tells when the pipeline has nothing to do but to say, so often, that the node lives. */
@@ -197,59 +171,16 @@ final class NodeThreads {
         }
     }
 
-    /** Makes the thread of an agent. Those that are woken are the ones that clients wait for: they go first where the system allows it. */
-    static Thread thread(NodeConfig config, Agent agent, Runnable work, IdleStrategy idle) {
+    /** Creates the thread of an agent, bound to a processor if {@code threads.processors} names one for its role. */
+    static Thread thread(NodeConfig config, Agent agent, Runnable work) {
         String name = "grape-" + config.nodeId() + "-" + agent.roleName();
         Integer processor = config.aeron().processors().get(agent instanceof ForceAgent ? "force" : agent.roleName());
-        Runnable first = () -> {
-            goFirst(name, processor);
+        return Thread.ofPlatform().daemon().name(name).unstarted(() -> {
+            if (processor != null && !Processors.bind(processor)) {
+                LOG.warn("Could not set CPU affinity: thread={} processor={}", name, processor);
+            }
             work.run();
-        };
-        Thread thread = new Thread(idle instanceof WakeableIdle ? first : work, name);
-        thread.setDaemon(true);
-        return thread;
-    }
-
-    private static void goFirst(String name, @Nullable Integer processor) {
-        if (!ThreadPriority.add(FIRST)) {
-            LOG.info("thread={} has no higher priority than others: docs/operations.md says how to allow it", name);
-        }
-        if (!TimeSlice.shorten()) {
-            LOG.debug("thread={} has the usual time slice", name);
-        }
-        if (processor != null && !Processors.bind(processor)) {
-            LOG.warn("thread={} runs on any processor: the system has refused processor={}", name, processor);
-        }
-    }
-
-    /** Answers reads, with the {@linkplain SearchPriority priority} that suits how many there are. */
-    static final class Searching implements Agent {
-        private final QueryAgent query;
-        private final SearchPriority priority = new SearchPriority(
-                () -> ThreadTimes.cpuNs(Thread.currentThread()),
-                VectorsWarmup::areKernelsReady,
-                ThreadPriority::setOwn);
-
-        Searching(QueryAgent query) {
-            this.query = query;
-        }
-
-        @Override
-        public void onStart() {
-            priority.onStart(System.nanoTime());
-        }
-
-        @Override
-        @HotPath
-        public int doWork() {
-            priority.onTurn(System.nanoTime());
-            return query.doWork();
-        }
-
-        @Override
-        public String roleName() {
-            return query.roleName();
-        }
+        });
     }
 
     /** Returns an agent that does the work of several, one after the other. */

@@ -20,7 +20,6 @@ import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.priority.AwaitedTask;
 import io.grape.vectors.priority.Processors;
-import io.grape.vectors.priority.ThreadPriority;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,18 +80,14 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
         this.index = index;
-        // Its work is the apply thread's, done earlier and beside it: it inherits that thread's priority, but not its
-        // processor. Once it is closed, writers help themselves.
+        // Preallocates pages for the apply thread. After shutdown, writers allocate their own.
         this.pages = new ThreadPoolExecutor(
                 0,
                 1,
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                work -> Thread.ofPlatform().daemon().name("grape-pages").unstarted(() -> {
-                    Processors.release();
-                    work.run();
-                }),
+                Processors.unboundThreads("grape-pages"),
                 new ThreadPoolExecutor.DiscardPolicy());
         this.warmUp = new AwaitedTask<>(this::warmUpStores);
     }
@@ -100,7 +95,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     /** Its thread ends with its work. */
     private static ThreadPoolExecutor oneAfterTheOther(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary(name));
+                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Processors.unboundThreads(name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

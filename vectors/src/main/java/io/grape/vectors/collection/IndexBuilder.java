@@ -10,7 +10,7 @@ import org.agrona.concurrent.SystemNanoClock;
 /**
  * Links what arrives in any collection, a row at a turn, on a thread of its own that parks while there is nothing to do.
  *
- * <p>After each row it offers its core to others, and during a {@link Flood} it leaves them most of it. Threads: {@link #add}, {@link #hold} and {@link #go} any; the rest the
+ * <p>During a {@link Flood} it throttles itself. Threads: {@link #add}, {@link #hold} and {@link #go} any; the rest the
  * builder's.
  */
 public final class IndexBuilder implements Agent {
@@ -27,7 +27,6 @@ public final class IndexBuilder implements Agent {
     private volatile boolean hasHelpers;
     private volatile boolean expectsSearches;
     private volatile boolean isReady;
-    private boolean isToStepAside;
 
     /** Links whatever arrives at once. */
     public IndexBuilder() {
@@ -82,20 +81,10 @@ public final class IndexBuilder implements Agent {
         return new IndexHelper(() -> collections, pace, number);
     }
 
-    /** The calling thread is the builder's from now on, and steps aside for others once there may be something to link. */
-    @Override
-    public void onStart() {
-        isToStepAside = true;
-    }
-
     @Override
     public int doWork() {
         if (held) {
             return 0;
-        }
-        if (isToStepAside) {
-            isToStepAside = false;
-            LinkingPriority.lower();
         }
         int done = 0;
         boolean areReady = true;
@@ -109,9 +98,6 @@ public final class IndexBuilder implements Agent {
         }
         if (areReady != isReady) {
             isReady = areReady;
-        }
-        if (done > 0) {
-            LinkingPriority.giveWay();
         }
         return done;
     }

@@ -38,11 +38,6 @@ public final class IndexHelper implements Agent {
     }
 
     @Override
-    public void onStart() {
-        LinkingPriority.lower();
-    }
-
-    @Override
     @SuppressWarnings({"ReferenceEquality", "ArrayEquals"}) // no array is changed
     public int doWork() {
         VectorCollection[] now = collections.get();
@@ -55,9 +50,6 @@ public final class IndexHelper implements Agent {
             if (collection.tailRows() >= LEAST_ROWS && collection.mayLink(pace)) {
                 done += link(collection);
             }
-        }
-        if (done > 0) {
-            LinkingPriority.giveWay();
         }
         return done;
     }

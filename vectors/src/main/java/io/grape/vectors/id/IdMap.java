@@ -4,7 +4,7 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.priority.AwaitedTask;
-import io.grape.vectors.priority.ThreadPriority;
+import io.grape.vectors.priority.Processors;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import java.nio.file.Path;
@@ -297,7 +297,7 @@ public final class IdMap implements AutoCloseable {
             old.delete();
             return true;
         });
-        ThreadPriority.ordinary("grape-id-map-remover").newThread(deletion).start();
+        Processors.unboundThreads("grape-id-map-remover").newThread(deletion).start();
     }
 
     private void awaitDeletion() {

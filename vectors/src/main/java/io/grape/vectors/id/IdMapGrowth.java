@@ -1,7 +1,7 @@
 package io.grape.vectors.id;
 
 import io.grape.vectors.priority.AwaitedTask;
-import io.grape.vectors.priority.ThreadPriority;
+import io.grape.vectors.priority.Processors;
 import io.grape.vectors.segment.DiskBudget;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +57,7 @@ final class IdMapGrowth {
     static IdMapGrowth begin(Path path, long entries, DiskBudget budget, LiveRows rows) {
         IdMapFile.reserve(path, entries, budget);
         IdMapGrowth growth = new IdMapGrowth(path, entries, budget, rows);
-        ThreadPriority.ordinary("grape-id-map-maker").newThread(growth.result).start();
+        Processors.unboundThreads("grape-id-map-maker").newThread(growth.result).start();
         return growth;
     }
 

@@ -1,24 +1,19 @@
 package io.grape.vectors.priority;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Work of the background that a thread of higher priority may come to wait for. From then on it runs with the priority of the one that waits (Sha,
- * Rajkumar and Lehoczky, "Priority Inheritance Protocols", 1990, section III): without that, a warm-up of the stores took nine seconds on a busy machine, and
- * clients waited as long.
- *
- * <p>It is run once, by whoever comes first. Any thread.
+ * A background task that runs at most once. A thread that needs the result before the executor has started the task
+ * runs it itself, so it never waits behind unrelated work. Thread-safe.
  *
  * @param <V> its result
  */
 public final class AwaitedTask<V> implements Runnable {
     private final Supplier<V> work;
     private final CompletableFuture<V> result = new CompletableFuture<>();
-    private boolean isTaken;
-    private int runner = ThreadPriority.NOBODY;
-    private boolean isLent;
-    private int ownSteps;
+    private final AtomicBoolean claimed = new AtomicBoolean();
 
     /** @param work what it throws is kept for those who {@link #join} */
     public AwaitedTask(Supplier<V> work) {
@@ -28,41 +23,19 @@ public final class AwaitedTask<V> implements Runnable {
     /** Does the work, unless another thread has begun it or it was {@link #withdraw withdrawn}. */
     @Override
     public void run() {
-        if (!take()) {
+        if (!claimed.compareAndSet(false, true)) {
             return;
         }
         try {
             result.complete(work.get());
         } catch (RuntimeException | Error e) {
             result.completeExceptionally(e);
-        } finally {
-            giveBack();
         }
-    }
-
-    private synchronized boolean take() {
-        if (isTaken) {
-            return false;
-        }
-        isTaken = true;
-        runner = ThreadPriority.idOfCaller();
-        return true;
-    }
-
-    private synchronized void giveBack() {
-        if (isLent) {
-            ThreadPriority.set(runner, ownSteps);
-        }
-        runner = ThreadPriority.NOBODY;
     }
 
     /** Sees to it that the work is never done, and returns true, unless it has been begun. It cannot be joined then. */
-    public synchronized boolean withdraw() {
-        if (isTaken) {
-            return false;
-        }
-        isTaken = true;
-        return result.cancel(false);
+    public boolean withdraw() {
+        return claimed.compareAndSet(false, true) && result.cancel(false);
     }
 
     /** Returns whether {@link #join} would return at once. */
@@ -77,19 +50,6 @@ public final class AwaitedTask<V> implements Runnable {
      */
     public V join() {
         run();
-        lend();
         return result.join();
-    }
-
-    private synchronized void lend() {
-        if (runner == ThreadPriority.NOBODY) {
-            return;
-        }
-        int has = ThreadPriority.stepsOf(runner);
-        int offered = ThreadPriority.stepsOf(ThreadPriority.CALLER);
-        if (offered < has && ThreadPriority.set(runner, offered) && !isLent) {
-            isLent = true;
-            ownSteps = has;
-        }
     }
 }

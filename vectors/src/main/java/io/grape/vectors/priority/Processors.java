@@ -1,13 +1,14 @@
 package io.grape.vectors.priority;
 
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,8 @@ public final class Processors {
     /** A bit for each of as many processors as a kernel can be built for. */
     private static final int MASK_WORDS = 8_192 / Long.SIZE;
 
+    private static final int CALLING_THREAD = 0;
+
     private Processors() {}
 
     /** Returns those that this process may use, ascending, whatever the calling thread is bound to; none if the system cannot be asked. */
@@ -32,38 +35,22 @@ public final class Processors {
 
     /** Has the calling thread run on one of the {@link #allowed} processors only; returns whether it does now. */
     public static boolean bind(int processor) {
-        return bind(ThreadPriority.CALLER, processor);
-    }
-
-    /**
-     * Binds other threads of this process.
-     *
-     * @param name how their names begin, of which the system knows 15 characters
-     * @return how many are bound to the processor now
-     * @throws IOException if the threads cannot be listed
-     */
-    public static int bindAll(String name, int processor) throws IOException {
-        int bound = 0;
-        for (int id : ThreadPriority.idsOf(name)) {
-            bound += bind(id, processor) ? 1 : 0;
-        }
-        return bound;
-    }
-
-    /** Lets the calling thread run wherever its process may. */
-    public static void release() {
-        BitSet all = ofProcess();
-        boolean _ = !all.isEmpty() && set(ThreadPriority.CALLER, all);
-    }
-
-    /** The system would let a thread out of what {@code taskset} has given to its process. */
-    private static boolean bind(int id, int processor) {
         if (processor < 0 || !ofProcess().get(processor)) {
+            // The kernel would accept a processor outside the mask that taskset gave the process.
             return false;
         }
         BitSet one = new BitSet();
         one.set(processor);
-        return set(id, one);
+        return set(one);
+    }
+
+    /** Returns a factory of daemon threads that do not inherit the CPU affinity of the thread that starts them. */
+    public static ThreadFactory unboundThreads(String name) {
+        return work -> Thread.ofPlatform().daemon().name(name).unstarted(() -> {
+            BitSet all = ofProcess();
+            boolean _ = !all.isEmpty() && set(all);
+            work.run();
+        });
     }
 
     /** Those of its first thread, which only waits for the others. */
@@ -74,18 +61,20 @@ public final class Processors {
         return isKnown ? BitSet.valueOf(words) : new BitSet();
     }
 
-    private static boolean set(int id, BitSet processors) {
-        return call("sched_setaffinity", id, processors.toLongArray());
+    private static boolean set(BitSet processors) {
+        return call("sched_setaffinity", CALLING_THREAD, processors.toLongArray());
     }
 
     /** Calls a function of the C library that takes a thread and a mask, which it may change; returns whether it succeeded. */
+    @SuppressWarnings("restricted")
     private static boolean call(String name, int id, long[] words) {
-        if (!ThreadPriority.isOfThreads()) {
+        if (!System.getProperty("os.name", "").startsWith("Linux")) {
             return false;
         }
         try (Arena arena = Arena.ofConfined()) {
-            MethodHandle function = SystemLibrary.function(
-                    name,
+            Linker linker = Linker.nativeLinker();
+            MethodHandle function = linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow(name),
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG));
             MemorySegment mask = arena.allocateFrom(ValueLayout.JAVA_LONG, words);

@@ -1,4 +1,4 @@
-/** Which of a process's threads the system prefers where there are more than cores. Any thread; knows nothing of vectors. */
+/** CPU affinity and background tasks. All classes are thread-safe. */
 @NullMarked
 package io.grape.vectors.priority;
 

@@ -58,22 +58,10 @@ class ProcessorsTest {
         String ordinary = on(Thread::new, () -> {
             assertThat(Processors.bind(last)).isTrue();
             assertThat(on(Thread::new, ProcessorsTest::ofCaller)).isEqualTo(Integer.toString(last));
-            return on(ThreadPriority.ordinary("ordinary"), ProcessorsTest::ofCaller);
+            return on(Processors.unboundThreads("ordinary"), ProcessorsTest::ofCaller);
         });
 
         assertThat(ordinary).isEqualTo(all);
-    }
-
-    @Test
-    void otherThreadsAreBoundByTheirName() throws Exception {
-        try (ExecutorService named = Executors.newSingleThreadExecutor(work -> new Thread(work, "to-be-bound"))) {
-            assertThat(named.submit(ProcessorsTest::ofCaller).get()).isEqualTo(all);
-
-            assertThat(Processors.bindAll("to-be", last)).isEqualTo(1);
-
-            assertThat(named.submit(ProcessorsTest::ofCaller).get()).isEqualTo(Integer.toString(last));
-            assertThat(ofCaller()).isEqualTo(all);
-        }
     }
 
     private static String on(ThreadFactory threads, Callable<String> work) throws Exception {

@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-import io.grape.vectors.priority.ThreadPriority;
+import io.grape.vectors.priority.Processors;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,14 +34,14 @@ public final class CheckpointResources implements AutoCloseable {
         this.blocks = new BlockBuffers(sending.streams());
         // These stay: whoever gives work to a pool waits until a new thread runs, and here that is the thread that
         // applies.
-        this.writers = Executors.newFixedThreadPool(AT_A_TIME, ThreadPriority.ordinary(name + "-checkpoints"));
+        this.writers = Executors.newFixedThreadPool(AT_A_TIME, Processors.unboundThreads(name + "-checkpoints"));
         this.verifiers = threads(AT_A_TIME, name + "-verifier");
     }
 
     /** Returns threads that begin with their work, and end when they have had none for a while. */
     static ExecutorService threads(int count, String name) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count, count, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ThreadPriority.ordinary(name));
+                count, count, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Processors.unboundThreads(name));
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

@@ -29,7 +29,6 @@ public final class LocalCluster implements AutoCloseable {
     private final Hosts hosts;
     private final List<Integer> ports;
     private final boolean keepable;
-    private final ProcessorDeal deal;
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
     private final ShutdownHook endOnShutdown = ShutdownHook.add("end-local-cluster", this::endAll);
     private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
@@ -40,7 +39,6 @@ public final class LocalCluster implements AutoCloseable {
         this.spec = spec;
         this.ports = new CopyOnWriteArrayList<>(ports);
         this.keepable = keepable;
-        this.deal = ProcessorDeal.among(spec.nodes());
     }
 
     /**
@@ -96,7 +94,6 @@ public final class LocalCluster implements AutoCloseable {
                 .replace(
                         dataDirectory(spec.nodes()).toString(),
                         process.dataDirectory().toString())
-                .replace(deal.section(spec.nodes()), deal.section(nodeId))
                 .replace("data:\n", itself + "data:\n");
         Files.writeString(NodeProcess.configuration(spec.directory().resolve("node-" + nodeId)), like);
         processes.add(process);
@@ -116,8 +113,7 @@ public final class LocalCluster implements AutoCloseable {
                   directory: '%s'
                 sync:
                   policy: %s
-                """.formatted(nodeId, members, dataDirectory.toString().replace("'", "''"), spec.syncPolicy())
-                + deal.section(nodeId);
+                """.formatted(nodeId, members, dataDirectory.toString().replace("'", "''"), spec.syncPolicy());
     }
 
     /** Ends a node that has left the cluster, for good: it is not started, asked or waited for any more. */

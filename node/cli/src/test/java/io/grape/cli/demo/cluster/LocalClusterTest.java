@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.node.config.NodeConfig;
-import io.grape.node.config.NodeConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,19 +41,6 @@ class LocalClusterTest {
                     .content()
                     .contains("serve --config " + configuration)
                     .contains("--stop-with " + ProcessHandle.current().pid());
-        }
-    }
-
-    @Test
-    void eachNodeIsToldItsProcessorAndSoIsOneThatJoins() throws IOException {
-        try (LocalCluster cluster = create(3, WaitingProgram.class)) {
-            cluster.addJoining();
-            for (int nodeId : cluster.nodeIds()) {
-                NodeConfig config = NodeConfigFile.load(directory.resolve("node-" + nodeId + "/node.yaml"), Map.of());
-                OptionalInt dealt = ProcessorDeal.among(3).of(nodeId);
-                assertThat(config.aeron().processors())
-                        .isEqualTo(dealt.isPresent() ? Map.of("pipeline", dealt.getAsInt()) : Map.of());
-            }
         }
     }
 
