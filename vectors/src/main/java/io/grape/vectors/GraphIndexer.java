@@ -2,7 +2,6 @@ package io.grape.vectors;
 
 import io.grape.vectors.graph.GraphSweep;
 import io.grape.vectors.graph.Linker;
-import io.grape.vectors.graph.RecallSampler;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.segment.ReaderPins;
 import java.util.function.Supplier;
@@ -30,7 +29,6 @@ public final class GraphIndexer implements AutoCloseable {
     private final ReaderPins.Pin pin;
     private final Linker linker;
     private final @Nullable GraphSweep sweep;
-    private final @Nullable RecallSampler sampler;
     private final @Nullable GraphRehearsal rehearsal;
     private final int opened;
 
@@ -56,7 +54,6 @@ public final class GraphIndexer implements AutoCloseable {
         this.pin = store.pins().newPin();
         this.linker = graph.newLinker();
         this.sweep = sweeps ? graph.newSweep(linker) : null;
-        this.sampler = sweeps ? graph.newRecallSampler() : null;
         this.opened = graph.indexedAcquire();
         this.rehearsal = sweeps && opened > 0 ? new GraphRehearsal(store, store.rowVectors()) : null;
     }
@@ -92,11 +89,7 @@ public final class GraphIndexer implements AutoCloseable {
                     break;
                 }
             }
-            if (sweep == null || sampler == null) {
-                return done;
-            }
-            done += sweep.work(limit);
-            return done > 0 ? done : sampler.work();
+            return sweep == null ? done : done + sweep.work(limit);
         } finally {
             pin.leave();
         }
@@ -193,9 +186,6 @@ public final class GraphIndexer implements AutoCloseable {
     public void close() {
         pin.close();
         linker.close();
-        if (sampler != null) {
-            sampler.close();
-        }
         if (rehearsal != null) {
             rehearsal.close();
         }

@@ -57,12 +57,6 @@ final class GraphQuery implements AutoCloseable {
         return searcher.nodeCount();
     }
 
-    /** The beam for a recall, or 0 while it is not known; see {@link GraphSearcher#beamFor}. */
-    @HotPath
-    int beamFor(int k, float recall) {
-        return searcher.beamFor(k, recall);
-    }
-
     /**
      * Searches, and offers visible rows that the parameters let through to a scan.
      *

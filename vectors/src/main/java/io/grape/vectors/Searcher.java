@@ -103,7 +103,6 @@ public final class Searcher implements AutoCloseable {
     public int search(DirectBuffer vector, int offset, int k, SearchParameters how) {
         requireK(k);
         requireBeam(how.beam());
-        requireRecall(how.recall());
         prepareQuery(vector, offset);
         scan.begin(k, how);
         exact = true;
@@ -131,7 +130,7 @@ public final class Searcher implements AutoCloseable {
         Segment[] segments = store.rows().segmentsAcquire();
         RoaringBitmap allowed = how.rows();
         long among = allowed == null ? store.rows().rowCount() : allowed.getLongCardinality();
-        int width = graph == null || linked == 0 ? 0 : width(graph, k, how);
+        int width = graph == null || linked == 0 ? 0 : width(k, how);
         int beam = graph == null || linked == 0
                 ? 0
                 : filteredBeam(amongLive(width, graph.nodeCount(), linked), allowed, among);
@@ -155,11 +154,7 @@ public final class Searcher implements AutoCloseable {
     }
 
     @HotPath
-    private static int width(GraphQuery graph, int k, SearchParameters how) {
-        int measured = how.recall() == SearchParameters.ANY_RECALL ? 0 : graph.beamFor(k, how.recall());
-        if (measured > 0) {
-            return Math.min(MAX_K, measured);
-        }
+    private static int width(int k, SearchParameters how) {
         return how.beam() == SearchParameters.DEFAULT_BEAM
                 ? Math.min(MAX_K, Math.max(DEFAULT_BEAM, 2 * k))
                 : Math.max(k, how.beam());
@@ -229,12 +224,6 @@ public final class Searcher implements AutoCloseable {
     private static void requireBeam(int beam) {
         if (beam < 0 || beam > MAX_K) {
             throw new VectorsException(Reason.INVALID_BEAM, "beam " + beam + " is not within 0.." + MAX_K);
-        }
-    }
-
-    private static void requireRecall(float recall) {
-        if (!(recall >= 0 && recall <= 1)) {
-            throw new VectorsException(Reason.INVALID_BEAM, "recall " + recall + " is not within 0..1");
         }
     }
 

@@ -83,20 +83,6 @@ class InnerProductGraphTest {
     }
 
     @Test
-    void aWantedRecallIsMeasuredByProducts() {
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
-                GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION))) {
-            fill(store, 0, POINTS, id -> row(DIMENSION));
-            SearchParameters how = new SearchParameters().recall(0.9f);
-            GraphSearchTest.drain(indexer);
-            recall(store, how, () -> row(DIMENSION));
-            GraphSearchTest.drain(indexer);
-
-            assertThat(recall(store, how, () -> row(DIMENSION))).isBetween(0.8, 0.99);
-        }
-    }
-
-    @Test
     void threeTurnoversOfAllPointsCostLessThanAPointOfRecall() {
         new Turnovers(Metric.DOT, graphConfig(DIMENSION), POINTS, () -> row(DIMENSION))
                 .assertCostLessThanAPointOf(this::recallOfFixedQueries, directory);

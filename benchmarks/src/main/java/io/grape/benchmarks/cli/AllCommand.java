@@ -100,7 +100,6 @@ final class AllCommand implements Callable<Integer> {
         for (String name : List.of(
                 "journal",
                 "recovery",
-                "kernels",
                 "placement",
                 "balance",
                 "arrivals",

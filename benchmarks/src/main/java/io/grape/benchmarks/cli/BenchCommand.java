@@ -2,7 +2,6 @@ package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.journal.JournalComparison;
 import io.grape.benchmarks.journal.RecoveryComparison;
-import io.grape.benchmarks.kernels.KernelComparison;
 import io.grape.benchmarks.micro.MicroBenchmarks;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.StolenTime;
@@ -142,15 +141,6 @@ final class BenchCommand implements Runnable {
         finish(
                 MicroBenchmarks.run(patterns == null ? List.of() : patterns, quick, out.resolve("micro-jmh.json")),
                 "micro");
-        return 0;
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Kernels at each vector width beside a plain read, and beside C where there is a compiler.")
-    int kernels() throws IOException {
-        Path home = Path.of(System.getProperty("grape.home", "."));
-        finish(KernelComparison.run(home, out.resolve("kernels"), quick, writer()), "kernels");
         return 0;
     }
 

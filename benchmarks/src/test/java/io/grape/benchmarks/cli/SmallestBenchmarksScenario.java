@@ -139,13 +139,6 @@ class SmallestBenchmarksScenario {
     }
 
     @SideBySide
-    void kernelsAreMeasuredAtTheNarrowestWidthToo() throws Exception {
-        CommandRun run = bench(WITH_BOTH_COMPILERS, "kernels --quick");
-
-        assertThat(run.figure("1-bit FastScan in cache", "128 bits")).isPositive();
-    }
-
-    @SideBySide
     void theJournalStandsBesideARawLoopAndTheArchive() throws Exception {
         CommandRun run = bench("journal --quick --batch-kib 4 --groups 1 --dir DIR");
 

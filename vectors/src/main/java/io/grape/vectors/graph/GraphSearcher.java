@@ -82,15 +82,6 @@ public final class GraphSearcher implements AutoCloseable {
         return indexed > 0 && search.endedEarly();
     }
 
-    /**
-     * The beam that finds a share of the k nearest, as far as it was measured on this graph; until then 0, and the builder is asked
-     * to measure it.
-     */
-    @HotPath
-    public int beamFor(int k, float recall) {
-        return graph.recall().beamFor(k, recall);
-    }
-
     /** Row {@code i} of those found, nearest first by estimated distance. */
     @HotPath
     public int row(int i) {

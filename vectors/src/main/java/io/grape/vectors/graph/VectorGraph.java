@@ -52,8 +52,6 @@ public final class VectorGraph implements AutoCloseable {
     private final CodeChecks checks;
     /** What the codes of an opened graph are compared with before anything is linked. */
     private volatile @Nullable GraphManifest checked;
-
-    private final MeasuredRecall recall = new MeasuredRecall();
     private volatile long linked;
     private volatile long retired;
     private volatile long mark = LEAST_OPERATIONS;
@@ -349,17 +347,6 @@ public final class VectorGraph implements AutoCloseable {
                 new GraphManifest.Growth(growth.sum(), growth.samples()),
                 centre,
                 starts);
-    }
-
-    /** What is known of the recall of each beam. */
-    @HotPath
-    MeasuredRecall recall() {
-        return recall;
-    }
-
-    /** What measures the graph when somebody asks for a recall; for the thread of a linker. */
-    public RecallSampler newRecallSampler() {
-        return new RecallSampler(this, rows);
     }
 
     /**

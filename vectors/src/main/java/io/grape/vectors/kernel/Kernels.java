@@ -92,11 +92,6 @@ public final class Kernels {
         return VECTOR_BYTES;
     }
 
-    /** The kernel of int8 vectors of this process. */
-    public static ByteKernel bytes() {
-        return chosen() instanceof ScalarKernel ? new ScalarByteKernel() : new PanamaByteKernel();
-    }
-
     /** The scan of 1-bit codes of this process. */
     public static FastScan fastScan() {
         return chosen() instanceof ScalarKernel || !(warm || awaited) ? new ScalarFastScan() : new PanamaFastScan();

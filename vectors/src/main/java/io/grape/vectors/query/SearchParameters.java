@@ -14,9 +14,6 @@ public final class SearchParameters {
     /** The searcher chooses the beam. */
     public static final int DEFAULT_BEAM = 0;
 
-    /** The beam decides what is found. */
-    public static final float ANY_RECALL = 0;
-
     /** What the ids mean. */
     public enum Ids {
         /** Nothing. */
@@ -31,7 +28,6 @@ public final class SearchParameters {
     private Ids idsMean = Ids.NONE;
     private int beam;
     private boolean exact;
-    private float recall;
     private float scoreLimit = Float.NaN;
     private @Nullable RoaringBitmap rows;
     private @Nullable NanoClock clock;
@@ -44,7 +40,6 @@ public final class SearchParameters {
         idsMean = Ids.NONE;
         beam = DEFAULT_BEAM;
         exact = false;
-        recall = ANY_RECALL;
         scoreLimit = Float.NaN;
         rows = null;
         clock = null;
@@ -55,19 +50,6 @@ public final class SearchParameters {
     @HotPath
     public SearchParameters beam(int candidates) {
         beam = candidates;
-        return this;
-    }
-
-    /**
-     * Asks for a share of the true neighbours on average, in place of a beam: the searcher takes the beam that found as much when
-     * it was measured on this collection, by rows of its own as queries. Queries that are unlike all points need more. Until
-     * it is measured, which begins with the first search that asks, the beam is that of {@link #beam}.
-     *
-     * @param share above 0 and at most 1, or {@link #ANY_RECALL}
-     */
-    @HotPath
-    public SearchParameters recall(float share) {
-        recall = share;
         return this;
     }
 
@@ -115,11 +97,6 @@ public final class SearchParameters {
     @HotPath
     public int beam() {
         return beam;
-    }
-
-    @HotPath
-    public float recall() {
-        return recall;
     }
 
     @HotPath
