@@ -29,8 +29,6 @@ public final class GraphIndexer implements AutoCloseable {
     private final ReaderPins.Pin pin;
     private final Linker linker;
     private final @Nullable GraphSweep sweep;
-    private final @Nullable GraphRehearsal rehearsal;
-    private final int opened;
 
     /** Opens a graph while its store cannot be closed, and makes what fills it. */
     static GraphIndexer open(PointStore store, Supplier<StoreGraph> opening) {
@@ -54,8 +52,6 @@ public final class GraphIndexer implements AutoCloseable {
         this.pin = store.pins().newPin();
         this.linker = graph.newLinker();
         this.sweep = sweeps ? graph.newSweep(linker) : null;
-        this.opened = graph.indexedAcquire();
-        this.rehearsal = sweeps && opened > 0 ? new GraphRehearsal(store, store.rowVectors()) : null;
     }
 
     /** An indexer for one more thread, which only links. Close it before this one. */
@@ -64,11 +60,10 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /**
-     * Codes rows that wait where many do, links up to {@code limit}, and looks at up to {@code limit} nodes where a sweep is due. Where
-     * nothing else is to be done, and a search asked for a recall, measures which beam that takes. Of a graph that was opened,
-     * the pages are checked first; then come a few searches, for the sake of those that follow.
+     * Quantizes unindexed rows if there are many, inserts up to {@code limit} rows into the graph, and visits up to
+     * {@code limit} nodes if graph maintenance is due. The pages of a reopened graph are verified first.
      *
-     * @return rows linked or passed over, searches tried, nodes looked at and samples taken; 0 when there is nothing to do
+     * @return the number of rows and nodes processed; 0 if there was no work
      * @throws io.grape.vectors.model.VectorsException BUDGET_EXCEEDED, DISK_FULL: the graph stays as it is, and searches
      *     scan what it lacks; STORE_CLOSED
      */
@@ -78,10 +73,7 @@ public final class GraphIndexer implements AutoCloseable {
             if (sweep != null) {
                 searched.tail().work(graph.indexedAcquire(), CODED_ROWS);
             }
-            int done = rehearse();
-            if (done > 0) {
-                return done;
-            }
+            int done = 0;
             while (done < limit) {
                 if (linker.linkNext()) {
                     done++;
@@ -107,15 +99,6 @@ public final class GraphIndexer implements AutoCloseable {
         } finally {
             pin.leave();
         }
-    }
-
-    /** Not before the disk has given every page: a compiled load of a vector that meets a bad one ends the process (docs/adr/0037). */
-    private int rehearse() {
-        return rehearsal == null || isOpening() ? 0 : rehearsal.work(opened);
-    }
-
-    private boolean isOpening() {
-        return sweep != null && sweep.isOpening();
     }
 
     /**
@@ -149,11 +132,11 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /**
-     * Returns whether a search would be about as fast as later ones: it has been practised, the graph's pages were read, and it compares few
+     * Returns whether a search would be about as fast as later ones: the graph's pages were read, and it compares few
      * rows one by one. Many may still wait to be linked, if they have codes. The thread that builds; not for a helper.
      */
     public boolean isReadyForSearches() {
-        if (isOpening() || (rehearsal != null && !rehearsal.isDone())) {
+        if (sweep != null && sweep.isOpening()) {
             return false;
         }
         int linked = graph.indexedAcquire();
@@ -186,8 +169,5 @@ public final class GraphIndexer implements AutoCloseable {
     public void close() {
         pin.close();
         linker.close();
-        if (rehearsal != null) {
-            rehearsal.close();
-        }
     }
 }

@@ -275,7 +275,7 @@ public final class PointStore implements AutoCloseable {
 
     /** A new searcher, for one thread. Close it when done. */
     public Searcher newSearcher() {
-        return new Searcher(this, Kernels.forSearcher());
+        return new Searcher(this, Kernels.chosen());
     }
 
     /** A searcher on a given kernel, for tests and measurements. */

@@ -1,16 +1,19 @@
 package io.grape.vectors;
 
-import io.grape.platform.HotPath;
+import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorShape;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.IoUtil;
@@ -30,10 +33,12 @@ public final class VectorsWarmup implements Runnable {
     private static final int SEGMENT_ROWS = 1024;
     private static final long EXTENT_BYTES = 1 << 20;
     private static final int POINTS = 64;
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(90);
+    private static final int DIMENSION = 100;
+    private static final int K = 10;
+    private static final long MAX_DURATION_NS = TimeUnit.SECONDS.toNanos(2);
     private static final String PREFIX = "warm-up-";
 
-    private static volatile boolean withoutKernels;
+    private static final AtomicBoolean KERNELS_WARMED = new AtomicBoolean();
 
     private final Path parent;
 
@@ -53,52 +58,43 @@ public final class VectorsWarmup implements Runnable {
         }
     }
 
-    /** Lets searches do with a slower kernel that needs no warming, until {@link #warmUpKernels} has returned. Does what cannot wait for {@link #run}. */
+    /** Configures Chronicle Map. Call it before the first store is opened. */
     public static void begin() {
         IdMap.prepareProcess();
-        Kernels.awaitWarmUp();
-    }
-
-    /** Returns whether searches run what is compiled, or all that will be. Any thread. */
-    @HotPath
-    public static boolean areKernelsReady() {
-        return !Kernels.isAwaited();
     }
 
     /**
-     * Lets this process do without the Vector API to its end: for one whose start the JVM records, because what it records may not have
-     * classes of a module that came after the start.
-     */
-    public static void leaveKernelsOut() {
-        withoutKernels = true;
-    }
-
-    /**
-     * Has the kernels compiled. A JVM that cannot compile them keeps its plain loops.
+     * Indexes and searches a small temporary store, so that the JIT starts compiling the SIMD kernels before requests need
+     * them. Runs once per process, for at most two seconds.
      *
-     * @param withGraphs false if this process links no graphs: most of the loops are theirs
-     * @param isStopped  ends it early
+     * @param withGraphs false to run exact searches only
+     * @param isStopped  ends the warm-up early
      */
     public void warmUpKernels(boolean withGraphs, BooleanSupplier isStopped) {
-        if (withoutKernels) {
-            return;
+        if (Kernels.usesVectors() && KERNELS_WARMED.compareAndSet(false, true)) {
+            long deadlineNs = System.nanoTime() + MAX_DURATION_NS;
+            BooleanSupplier isOver = () -> isStopped.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
+            inDirectory(directory -> indexAndSearch(config(directory), withGraphs, isOver));
         }
-        if (!CompilerWait.hasCompiler()) {
-            Kernels.neverWarm();
-            LOGGER.warn("kernel=plain reason=\"this JVM runs without its second compiler\"");
-            return;
-        }
-        CompilerWait compiler = new CompilerWait(PATIENCE_NS, isStopped);
-        try {
-            inDirectory(new KernelWarmup(compiler, withGraphs)::run);
-        } finally {
-            Kernels.warmedUp();
-        }
-        if (!isStopped.getAsBoolean()) {
-            LOGGER.info(
-                    "kernels warmed up kernel={} not-compiled={}",
-                    Kernels.chosen().getClass().getSimpleName(),
-                    compiler.givenUp());
+        LOGGER.info("Kernel warm-up finished");
+    }
+
+    private static void indexAndSearch(PointStoreConfig config, boolean withGraphs, BooleanSupplier isOver) {
+        SplittableRandom random = new SplittableRandom(1);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.shape().vectorBytes()]);
+        try (PointStore store = PointStore.open(config);
+                GraphIndexer indexer = store.newIndexer(GraphConfig.of(DIMENSION));
+                Searcher searcher = store.newSearcher()) {
+            for (int id = 0; id < SEGMENT_ROWS && !isOver.getAsBoolean(); id++) {
+                for (int i = 0; i < DIMENSION; i++) {
+                    vector.putFloat(i * Float.BYTES, random.nextFloat(-1, 1), ByteOrder.LITTLE_ENDIAN);
+                }
+                store.upsert(0, id, id, vector, 0, vector, 0, 0);
+                if (withGraphs) {
+                    indexer.buildWork(2);
+                }
+                searcher.search(vector, 0, K, Searcher.DEFAULT_BEAM);
+            }
         }
     }
 
@@ -125,7 +121,7 @@ public final class VectorsWarmup implements Runnable {
     private static PointStoreConfig config(Path directory) {
         return new PointStoreConfig(
                 directory,
-                new VectorShape(4, Metric.DOT),
+                new VectorShape(DIMENSION, Metric.COSINE),
                 SEGMENT_ROWS,
                 EXTENT_BYTES,
                 BUDGET_BYTES,

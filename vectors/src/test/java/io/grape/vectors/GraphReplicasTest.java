@@ -40,19 +40,19 @@ class GraphReplicasTest {
     }
 
     /**
-     * A node that starts does without vectors until they are compiled, and each comes to that at another row. Among points of few different
+     * Replicas with and without SIMD must build the same graph. Among points of few different
      * components many are equally far from each other but for rounding.
      */
     @Test
     void whateverRowWasTheFirstToBeLinkedWithVectors() throws IOException {
         byte[] withVectors = graphOfCoarse("a");
-        Kernels.awaitWarmUp();
+        Kernels.useScalarLoops(true);
         try {
             assertThat(Arrays.mismatch(graphOfCoarse("b"), withVectors))
                     .as("first byte that differs")
                     .isEqualTo(-1);
         } finally {
-            Kernels.warmedUp();
+            Kernels.useScalarLoops(false);
         }
     }
 

@@ -74,7 +74,7 @@ class ReadyForSearchesTest {
     }
 
     @Test
-    void aGraphThatWasOpenedIsReadyForSearchesWhenItWasReadAndTried() {
+    void aGraphThatWasOpenedIsReadyForSearchesWhenItWasRead() {
         try (VectorCollection collection = open(100, 100_000)) {
             fill(collection, 0, 2_000);
             drain(collection);
@@ -87,9 +87,6 @@ class ReadyForSearchesTest {
             assertThat(builder.isReadyForSearches())
                     .as("its pages are being read")
                     .isFalse();
-            // Reading takes 500 turns, and trying 100.
-            turn(builder, 350);
-            assertThat(builder.isReadyForSearches()).as("it is being tried").isFalse();
             drain(builder);
             assertThat(builder.isReadyForSearches()).isTrue();
         }

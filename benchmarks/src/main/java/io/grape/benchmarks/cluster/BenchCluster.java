@@ -35,7 +35,7 @@ public final class BenchCluster implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final long LINKED_AFTER_NS = Duration.ofSeconds(1).toNanos();
-    private static final Pattern WARM = Pattern.compile("VectorsWarmup (kernels warmed up|kernel=plain)");
+    private static final Pattern WARM = Pattern.compile("Kernel warm-up finished");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalCluster cluster;
@@ -202,7 +202,7 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until each node has said that its kernels are compiled, or never will be. Until then that takes most of a core, and makes garbage. */
+    /** Waits until every node has finished its warm-up. */
     public void awaitWarm() {
         for (int node : cluster.nodeIds()) {
             Await.until("the warm-up of node " + node, PATIENCE, () -> {

@@ -2,7 +2,6 @@ package io.grape.benchmarks.cluster;
 
 import io.grape.cli.GrapeCli;
 import io.grape.platform.JavaCommand;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,18 +32,5 @@ public final class NodeProgram {
                         "GRAPE_BENCH_NODE=" + (main.equals(GrapeCli.class) ? "" : main.getName()),
                         "GRAPE_JAVA_OPTS=" + String.join(" ", options),
                         launcher.toString());
-    }
-
-    /** Returns what a node tells its compilers and this JVM does not, for the sake of the peers (decision 86). */
-    public static List<String> compilerFlags() throws IOException {
-        String home = System.getProperty("grape.home");
-        if (home == null) {
-            // Not started by the launcher, which is what leaves them out.
-            return List.of();
-        }
-        List<String> inherited = JavaCommand.flags();
-        return Files.readAllLines(Path.of(home, "bin", "jvm-flags")).stream()
-                .filter(flag -> flag.startsWith("-XX:") && !inherited.contains(flag))
-                .toList();
     }
 }

@@ -59,7 +59,6 @@ final class GrapeContender implements Contender {
             if (stores) {
                 return NodeProgram.of(options);
             }
-            options.addAll(NodeProgram.compilerFlags());
             return JavaCommand.of(LogOnlyNode.class.getName(), options);
         }
     }

@@ -1,6 +1,5 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.benchmarks.vectors.contender.ContenderMain;
 import io.grape.benchmarks.vectors.data.Processes;
 import io.grape.platform.JavaCommand;
@@ -32,16 +31,15 @@ final class Drivers {
 
     /** Ours, built by one thread and by two, and those of the peers that are there. */
     List<Contender> find(List<String> peers) throws IOException {
-        List<String> flags = NodeProgram.compilerFlags();
         List<Contender> contenders = new ArrayList<>();
-        contenders.add(new Contender("grape", Contender.OURS, 1, java(Contender.OURS, flags)));
-        contenders.add(new Contender("grape, built by 2", Contender.OURS, 2, java(Contender.OURS, flags)));
+        contenders.add(new Contender("grape", Contender.OURS, 1, java(Contender.OURS)));
+        contenders.add(new Contender("grape, built by 2", Contender.OURS, 2, java(Contender.OURS)));
         for (String peer : peers) {
             if (peer.isBlank()) {
                 continue;
             }
             List<String> driver = switch (peer) {
-                case "lucene", "jvector" -> java(peer, List.of());
+                case "lucene", "jvector" -> java(peer);
                 case "hnswlib" -> hnswlib();
                 case "usearch" -> usearch();
                 default -> throw new IllegalArgumentException(peer + " is none of " + PEERS);
@@ -53,8 +51,8 @@ final class Drivers {
         return contenders;
     }
 
-    /** This JVM's flags and some more, but a heap and a collector of their own, the same for ours and the peers on the JVM. */
-    private static List<String> java(String name, List<String> more) {
+    /** This JVM's flags, but a heap and a collector of their own, the same for ours and the peers on the JVM. */
+    private static List<String> java(String name) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : JavaCommand.flags()) {
@@ -62,7 +60,6 @@ final class Drivers {
                 command.add(flag);
             }
         }
-        command.addAll(more);
         command.addAll(List.of("-Xms1g", "-Xmx" + HEAP_GIB + "g", "-XX:+UseParallelGC", "-XX:ParallelGCThreads=1"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), ContenderMain.class.getName(), name));
         return command;

@@ -12,7 +12,6 @@ import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.transport.FreePorts;
-import io.grape.vectors.VectorsWarmup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -60,7 +59,6 @@ final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        VectorsWarmup.leaveKernelsOut();
         Path data = parent == null
                 ? Files.createTempDirectory("grape-train")
                 : Files.createTempDirectory(parent, "grape-train");

@@ -73,8 +73,8 @@ class LauncherTest {
 
         assertThat(outcome.exitCode()).isEqualTo(EXIT_CODE_OF_JAVA);
         assertThat(outcome.output())
-                .contains("<--add-exports=java.base/jdk.internal.module=ALL-UNNAMED>\n")
-                .doesNotContain("--add-modules")
+                .contains("<--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED>\n")
+                .contains("<--add-modules=jdk.incubator.vector>")
                 .contains("<-Xmx512m>\n")
                 .contains("<-Dgrape.home=" + root + ">\n")
                 .endsWith("<io.grape.cli.GrapeCli>\n<get>\n<--collection>\n<two words>\n<*>\n");

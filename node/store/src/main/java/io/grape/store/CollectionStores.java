@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>What the first searches can do without is done one thing after the other by one thread in the background: the id maps of
  * the stores that exist are opened or rebuilt; if there are none, one is made and removed, so that the first collection does not stall the
- * apply agent; then the kernels are compiled. That takes up to a minute, so the id maps of stores that come later, by a snapshot or as a copy, have
+ * apply agent; then the kernels are warmed up. That takes seconds, so the id maps of stores that come later, by a snapshot or as a copy, have
  * a thread of their own: behind it, the apply agent would have to make them.
  *
  * <p>Thread: {@link #start} before the node runs, {@link #ofGroup} before, what it returns the apply agent's, {@link #open} any.

@@ -1,115 +1,83 @@
 package io.grape.vectors.kernel;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.grape.platform.HotPath;
+import java.lang.management.ManagementFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the kernel once, when one is first asked for, and logs which and why.
+ * Selects the SIMD or the scalar kernels, once per process. Thread-safe.
  *
- * <p>A process that warms its kernels up does without the Vector API until then: loading it, and running it interpreted, would stand
- * between a start and its first search. What is computed without it is the same to the last bit, where it becomes a score or a code.
+ * <p>SIMD requires {@code --add-modules=jdk.incubator.vector} and the C2 compiler. Without C2, the Vector API is much slower
+ * than scalar code.
  */
 public final class Kernels {
     private static final Logger LOGGER = LoggerFactory.getLogger(Kernels.class);
-    private static final int VECTOR_BYTES = VectorModule.preferredBits() / Byte.SIZE;
+    private static final String MODULE = "jdk.incubator.vector";
+    private static final int MIN_VECTOR_BITS = 128;
+    private static final boolean HAS_MODULE = ModuleLayer.boot().findModule(MODULE).isPresent();
 
-    private static volatile boolean warm = true;
-    private static volatile boolean awaited;
-    private static volatile boolean vectors = VectorModule.isInBootLayer();
+    /** Tests set the property to cover widths that the machine lacks. */
+    private static final int VECTOR_BITS =
+            Integer.getInteger("grape.vector.bits", HAS_MODULE ? Species.bitsOfMachine() : Long.SIZE);
+
+    private static final DistanceKernel CHOSEN = choose(HAS_MODULE);
+
+    private static volatile boolean vectors = !(CHOSEN instanceof ScalarKernel);
 
     private Kernels() {}
 
-    /** Made when it is first asked for. */
-    private static final class Holder {
-        static final DistanceKernel CHOSEN = choose(VectorModule.load());
-    }
-
-    /** The kernel of this process, for any thread. */
+    /** Returns the distance kernel of this process. */
     public static DistanceKernel chosen() {
-        DistanceKernel chosen = Holder.CHOSEN;
-        if (warm && !awaited && !vectors && chosen instanceof PanamaKernel) {
-            vectors = true;
-        }
-        return chosen;
+        return CHOSEN;
     }
 
-    /** The kernel for one searcher, which may be used before {@link #chosen} is fast. For one thread. */
-    public static DistanceKernel forSearcher() {
-        return !warm && VectorModule.isAvailable() ? new StartingKernel() : chosen();
-    }
-
-    /** Says that this process will have the kernel compiled before it is used. Before the first searcher is made. */
-    public static void awaitWarmUp() {
-        awaited = true;
-        warm = false;
-        vectors = false;
-    }
-
-    /** Says that what scores rows is compiled, and other loops are not yet. Any thread. */
-    public static void distancesWarmedUp() {
-        warm = true;
-    }
-
-    /** Says that all is compiled. Any thread. */
-    public static void warmedUp() {
-        DistanceKernel chosen = Holder.CHOSEN;
-        vectors = chosen instanceof PanamaKernel;
-        warm = true;
-        awaited = false;
-    }
-
-    /** Ends a warm-up that was announced and cannot be: plain loops stay. Any thread. */
-    public static void neverWarm() {
-        awaited = false;
-    }
-
-    /** Whether a warm-up that was announced has yet to end. Any thread. */
-    @HotPath
-    public static boolean isAwaited() {
-        return awaited;
-    }
-
-    @HotPath
-    static boolean isWarm() {
-        return warm;
-    }
-
-    /** Whether loops may use the Vector API once it is compiled. Any thread. */
-    public static boolean willUseVectors() {
-        return chosen() instanceof PanamaKernel;
-    }
-
-    /** Whether loops may use the Vector API now; once they may, they always may. Any thread. */
+    /** Returns whether the graph and quantization loops use the Vector API. */
     @HotPath
     public static boolean usesVectors() {
         return vectors;
     }
 
-    /** Bytes of a vector of this machine, whether or not loops use them yet. */
+    /** Switches the graph and quantization loops to their scalar versions and back, so that tests can compare the two. */
+    public static void useScalarLoops(boolean scalar) {
+        vectors = !scalar && !(CHOSEN instanceof ScalarKernel);
+    }
+
+    /** Returns the SIMD register width in bytes. */
     @HotPath
     public static int vectorBytes() {
-        return VECTOR_BYTES;
+        return VECTOR_BITS / Byte.SIZE;
     }
 
-    /** The scan of 1-bit codes of this process. */
+    /** Returns a scanner for binary codes. */
     public static FastScan fastScan() {
-        return chosen() instanceof ScalarKernel || !(warm || awaited) ? new ScalarFastScan() : new PanamaFastScan();
+        return CHOSEN instanceof ScalarKernel ? new ScalarFastScan() : new PanamaFastScan();
     }
 
-    static DistanceKernel choose(boolean isLoaded) {
-        if (!isLoaded) {
-            LOGGER.warn(
-                    "kernel=scalar reason=\"module {} is not there; start the JVM with the flags of bin/jvm-flags\"",
-                    VectorModule.NAME);
-            return new ScalarKernel();
+    static DistanceKernel choose(boolean hasModule) {
+        if (!hasModule) {
+            return scalar("start the JVM with --add-modules=" + MODULE + " to enable SIMD");
         }
-        int bits = PanamaKernel.bits();
-        if (bits < 128 || bits > DistanceKernel.ROW_ALIGNMENT_BYTES * Byte.SIZE) {
-            LOGGER.warn("kernel=scalar reason=\"vector width {} bits does not divide the row alignment\"", bits);
-            return new ScalarKernel();
+        if (!isC2Enabled()) {
+            return scalar("the C2 compiler is disabled");
         }
-        LOGGER.info("kernel=panama bits={} reason=\"preferred width of this machine\"", bits);
+        if (VECTOR_BITS < MIN_VECTOR_BITS || vectorBytes() > DistanceKernel.ROW_ALIGNMENT_BYTES) {
+            return scalar("a SIMD width of " + VECTOR_BITS + " bits is not supported");
+        }
+        LOGGER.info("Using SIMD kernels: bits={}", PanamaKernel.bits());
         return new PanamaKernel();
+    }
+
+    private static DistanceKernel scalar(String reason) {
+        LOGGER.warn("Using scalar kernels: {}", reason);
+        return new ScalarKernel();
+    }
+
+    private static boolean isC2Enabled() {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return jvm == null
+                || (jvm.getVMOption("UseCompiler").getValue().equals("true")
+                        && jvm.getVMOption("TieredStopAtLevel").getValue().equals("4"));
     }
 }

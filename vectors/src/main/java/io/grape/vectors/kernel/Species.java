@@ -9,7 +9,7 @@ public final class Species {
 
     /** Returns the species of a primitive type. The compiler needs it in a {@code static final} field. */
     public static <E> VectorSpecies<E> of(Class<E> lane) {
-        return VectorSpecies.of(lane, VectorShape.forBitSize(VectorModule.preferredBits()));
+        return VectorSpecies.of(lane, VectorShape.forBitSize(Kernels.vectorBytes() * Byte.SIZE));
     }
 
     /** Returns the width that the Vector API prefers on this machine. */

@@ -132,10 +132,10 @@ public final class TailCodes {
         }
     }
 
-    /** The codes as they are now; none while the scan of them is not compiled. */
+    /** Returns the current codes. There are none without SIMD. */
     @HotPath
     Window windowAcquire() {
-        return Kernels.usesVectors() ? window : NONE;
+        return window;
     }
 
     /** Somebody is going to search. Who does by inner products compares every row: these codes tell distances. */

@@ -108,12 +108,12 @@ class WithoutVectorsProperty {
 
     private static <T> T without(Supplier<T> work) {
         assertThat(Kernels.usesVectors()).isTrue();
-        Kernels.awaitWarmUp();
+        Kernels.useScalarLoops(true);
         try {
             assertThat(Kernels.usesVectors()).isFalse();
             return work.get();
         } finally {
-            Kernels.warmedUp();
+            Kernels.useScalarLoops(false);
         }
     }
 

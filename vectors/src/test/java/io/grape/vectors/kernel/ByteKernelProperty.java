@@ -1,0 +1,52 @@
+package io.grape.vectors.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+
+/** Kernels of whole numbers must give the numbers of the scalar reference, not nearly those. */
+class ByteKernelProperty {
+    private static final int BLOCKS = 3;
+
+    @Property(tries = 60)
+    void simdAndScalarSumsOfBitsAreEqualAndNearTheTruth(
+            @ForAll @IntRange(min = 1, max = 2048) int dimension, @ForAll long seed) {
+        Random random = new Random(seed);
+        float[] query = new float[dimension];
+        for (int i = 0; i < dimension; i++) {
+            query[i] = (float) random.nextGaussian();
+        }
+        double[] truth = new double[BLOCKS * FastScan.ROWS];
+        int groups = FastScan.groups(dimension);
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment table = arena.allocate((long) groups * FastScan.GROUP_BYTES, 64);
+            MemorySegment blocks = arena.allocate((long) BLOCKS * FastScan.blockBytes(dimension), 64);
+            for (int row = 0; row < truth.length; row++) {
+                for (int i = 0; i < dimension; i++) {
+                    if (random.nextBoolean()) {
+                        long block = (long) (row / FastScan.ROWS) * FastScan.blockBytes(dimension);
+                        FastScan.setBit(blocks, block, row % FastScan.ROWS, i);
+                        truth[row] += query[i];
+                    }
+                }
+            }
+            float[] scale = new float[2];
+            FastScan.writeTable(query, table, scale);
+            short[] expected = new short[truth.length];
+            short[] actual = new short[truth.length];
+            new ScalarFastScan().scan(table, blocks, 0, groups, BLOCKS, expected);
+            new PanamaFastScan().scan(table, blocks, 0, groups, BLOCKS, actual);
+            assertThat(actual).isEqualTo(expected);
+            for (int row = 0; row < truth.length; row++) {
+                double sum = scale[0] * (actual[row] & 0xFFFF) + scale[1];
+                // Each group's entry is rounded by half a step at most.
+                assertThat(Math.abs(sum - truth[row])).isLessThanOrEqualTo(scale[0] * groups / 2.0 + 1e-2);
+            }
+        }
+    }
+}
