@@ -32,7 +32,6 @@
         <dependency><groupId>com.pgvector</groupId><artifactId>pgvector</artifactId></dependency>
         <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-        <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

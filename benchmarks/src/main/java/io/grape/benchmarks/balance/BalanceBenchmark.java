@@ -9,9 +9,6 @@ import io.grape.benchmarks.cluster.Scrape;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.BarChart;
-import io.grape.benchmarks.report.chart.BarChart.Bar;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -74,10 +71,10 @@ public final class BalanceBenchmark {
                     .facts(Machine.describe(directory))
                     .fact(
                             "nodes",
-                            nodes + " processes, " + REPLICAS + " replicas, policy force, no graphs, no thread bound")
+                            nodes + " processes, " + REPLICAS + " replicas, policy force, no graphs")
                     .fact("points", IDS + " of " + DIMENSION + " components, each as likely to be written")
                     .fact("each load", seconds + " s, open loop, one client")
-                    .fact("deviation", "of the node that is furthest from the mean; the bar is 10 %");
+                    .fact("deviation", "of the node that is furthest from the mean");
         } finally {
             Directories.remove(directory);
         }
@@ -96,7 +93,6 @@ public final class BalanceBenchmark {
         List<Column> columns = new ArrayList<>(List.of(Column.lower("deviation %", 1)));
         nodes.forEach(node -> columns.add(new Column(node, 1)));
         Report report = new Report("Load of each node", columns);
-        List<BarChart.Series> series = new ArrayList<>();
         for (Map.Entry<String, OpenLoop> load : loads.entrySet()) {
             double[][] rates = rates(load.getValue(), seconds);
             for (int figure = 0; figure < rates.length; figure++) {
@@ -104,11 +100,7 @@ public final class BalanceBenchmark {
                     report.row(load.getKey() + ": " + FIGURES.get(figure), withDeviation(rates[figure]));
                 }
             }
-            series.add(new BarChart.Series(
-                    load.getKey(),
-                    Arrays.stream(rates[PROCESSOR]).mapToObj(Bar::new).toList()));
         }
-        report.chart(new BarChart("Processor time of each node", Axis.linear(FIGURES.get(PROCESSOR)), nodes, series));
         return report;
     }
 

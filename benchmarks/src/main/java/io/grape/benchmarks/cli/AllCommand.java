@@ -31,7 +31,7 @@ final class AllCommand implements Callable<Integer> {
     private static final int FAILED = 1;
 
     /** The graph and the id map are filled anew for each of their figures, which takes minutes. */
-    private static final List<String> QUICK_MICRO = List.of("Router", "Codec", "Core", "Journal", "Kernel", "Hop");
+    private static final List<String> QUICK_MICRO = List.of("Router", "Codec", "Core", "Journal", "Kernel");
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
@@ -98,15 +98,11 @@ final class AllCommand implements Callable<Integer> {
     static Map<String, List<String>> runs(boolean quick) {
         Map<String, List<String>> runs = new LinkedHashMap<>();
         for (String name : List.of(
-                "journal",
-                "recovery",
-                "placement",
                 "balance",
                 "arrivals",
                 "ingest",
                 "replication",
                 "install",
-                "groups",
                 "failover",
                 "growth",
                 "system",

@@ -1,7 +1,5 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.journal.JournalComparison;
-import io.grape.benchmarks.journal.RecoveryComparison;
 import io.grape.benchmarks.micro.MicroBenchmarks;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.StolenTime;
@@ -33,10 +31,8 @@ import picocli.CommandLine.Spec;
             IngestBenchCommand.class,
             FailoverCommand.class,
             GrowthCommand.class,
-            GroupsCommand.class,
             InstallCommand.class,
             LonghaulCommand.class,
-            PlacementCommand.class,
             ReplicationCommand.class,
             SoakCommand.class,
             StoresCommand.class,
@@ -81,55 +77,6 @@ final class BenchCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "The journal's back ends beside a raw loop of write and force, and beside Aeron Archive.")
-    int journal(
-            @Option(
-                            names = "--dir",
-                            paramLabel = "DIR",
-                            defaultValue = "target/bench/journal",
-                            description =
-                                    "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
-                    Path directory,
-            @Option(
-                            names = "--batch-kib",
-                            split = ",",
-                            paramLabel = "KIB",
-                            defaultValue = "4,64,1024",
-                            description = "Lengths of a batch (default: ${DEFAULT-VALUE}).")
-                    int[] batchKib,
-            @Option(
-                            names = "--groups",
-                            split = ",",
-                            paramLabel = "N",
-                            defaultValue = "1,64,1024",
-                            description = "Groups that share the journal (default: ${DEFAULT-VALUE}).")
-                    int[] groups)
-            throws IOException {
-        List<Report> reports = JournalComparison.run(directory, batchKib, groups, quick ? 0.4 : 4);
-        for (int i = 0; i < reports.size(); i++) {
-            finish(reports.get(i), "journal-" + i);
-        }
-        return 0;
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "How fast a journal is recovered, beside a plain read of the same files.")
-    int recovery(
-            @Option(
-                            names = "--dir",
-                            paramLabel = "DIR",
-                            defaultValue = "target/bench/recovery",
-                            description =
-                                    "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
-                    Path directory)
-            throws IOException {
-        finish(RecoveryComparison.run(directory, quick ? 64L << 20 : 1L << 30), "recovery");
-        return 0;
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
             description = "The hot paths one by one, by JMH, with bytes allocated per operation.")
     int micro(
             @Parameters(
@@ -166,9 +113,6 @@ final class BenchCommand implements Runnable {
         report.print(writer());
         report.writeJson(file);
         writer().println("written to " + file);
-        Path table = svg().resolve(name + ".svg");
-        report.tableChart().write(table);
-        writer().println("written to " + table);
         for (Path picture : report.writeCharts(svg(), name)) {
             writer().println("written to " + picture);
         }

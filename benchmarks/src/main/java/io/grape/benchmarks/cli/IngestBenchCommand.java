@@ -8,14 +8,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench ingest}: a file into one node and into three, beside the journal alone. */
+/** {@code grape bench ingest}: a file into one node and into three. */
 @Command(
         name = "ingest",
         mixinStandardHelpOptions = true,
         description =
-                "How fast a file is taken in by one node and by three, beside the journal alone with the same bytes.",
+                "Measures the import rate of a file into one node and into three.",
         footerHeading = "%nExamples:%n",
-        footer = {"  grape bench ingest --quick", "  grape bench ingest --points 330000 --rounds 3 --svg docs/images"})
+        footer = {"  grape bench ingest --quick", "  grape bench ingest --points 330000 --rounds 3"})
 final class IngestBenchCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before call

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "install",
         mixinStandardHelpOptions = true,
-        description = "Latency of writes while a follower takes a snapshot, and the speed of that beside a plain copy.")
+        description = "Measures write latency and transfer rate while a follower installs a snapshot.")
 final class InstallCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before call

@@ -2,7 +2,6 @@ package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.replication.Load;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
-import io.grape.benchmarks.replication.WarmUp;
 import io.grape.benchmarks.report.Report;
 import io.grape.transport.Channels;
 import java.io.IOException;
@@ -42,7 +41,7 @@ final class ReplicationCommand implements Callable<Integer> {
     private List<Integer> windows;
 
     @Option(
-            names = "--shares",
+            names = "--load-percent",
             split = ",",
             defaultValue = "50,80",
             paramLabel = "PERCENT",
@@ -92,18 +91,10 @@ final class ReplicationCommand implements Callable<Integer> {
 
     @Option(
             names = "--warm-up",
-            defaultValue = "20",
+            defaultValue = "60",
             paramLabel = "SECONDS",
-            description = "Before the first cell, at least (default: ${DEFAULT-VALUE}).")
+            description = "Warm-up time before the first measurement (default: ${DEFAULT-VALUE}).")
     private double warmUp;
-
-    @Option(
-            names = "--more-warm-up",
-            defaultValue = "160",
-            paramLabel = "SECONDS",
-            description = "At most, for a contender whose compilers are still at work; 0 measures young processes"
-                    + " (default: ${DEFAULT-VALUE}).")
-    private double moreWarmUp;
 
     @Option(
             names = "--idle",
@@ -128,14 +119,14 @@ final class ReplicationCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Load load = bench.isQuick()
-                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, new WarmUp(3, 3), idle, mtuLength)
+                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idle, mtuLength)
                 : new Load(
                         sizes,
                         rates,
                         windows,
                         shares,
                         seconds,
-                        new WarmUp(warmUp, warmUp + moreWarmUp),
+                        warmUp,
                         idle,
                         mtuLength);
         for (String policy : policies) {

@@ -1,6 +1,5 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.system.SystemBenchmark;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.benchmarks.vectors.data.VectorSets;
@@ -13,11 +12,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench system}: ingestion, search and the tail of searches of a whole cluster. */
+/** {@code grape bench system}: ingestion and search on a whole cluster. */
 @Command(
         name = "system",
         mixinStandardHelpOptions = true,
-        description = "Ingestion and search through three replicas, beside Lucene in one process, and the flat tail.")
+        description = "Ingestion and search through three replicas, beside Lucene in one process.")
 final class SystemCommand implements Callable<Integer> {
     private static final int QUICK_ROWS = 3_000;
 
@@ -39,7 +38,7 @@ final class SystemCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             defaultValue = "30",
-            description = "Of each load and each phase (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each search measurement (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
@@ -47,12 +46,6 @@ final class SystemCommand implements Callable<Integer> {
             defaultValue = "4",
             description = "Searches at once, closed loop (default: ${DEFAULT-VALUE}).")
     private int inFlight;
-
-    @Option(
-            names = "--rate",
-            defaultValue = "100",
-            description = "Searches a second in the phases (default: ${DEFAULT-VALUE}).")
-    private int rate;
 
     @Option(names = "--no-peers", description = "Without Lucene.")
     private boolean alone;
@@ -82,11 +75,9 @@ final class SystemCommand implements Callable<Integer> {
         for (String name : quick ? List.of("random-32") : sets) {
             VectorSet set = VectorSets.prepare(name, files, work, quick ? QUICK_ROWS : rows);
             SystemBenchmark.Settings settings = quick
-                    ? new SystemBenchmark.Settings(3, 2, 50, !alone)
-                    : new SystemBenchmark.Settings(seconds, inFlight, rate, !alone);
-            List<Report> reports = SystemBenchmark.run(directory, set, settings, bench.writer());
-            bench.finish(reports.get(0), "system-" + name);
-            bench.finish(reports.get(1), "tail-" + name);
+                    ? new SystemBenchmark.Settings(3, 2, !alone)
+                    : new SystemBenchmark.Settings(seconds, inFlight, !alone);
+            bench.finish(SystemBenchmark.run(directory, set, settings, bench.writer()), "system-" + name);
         }
         return 0;
     }

@@ -4,7 +4,6 @@ import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.VectorsBenchmark;
 import io.grape.benchmarks.vectors.VectorsBenchmark.Phase;
 import io.grape.benchmarks.vectors.VectorsBenchmark.Plan;
-import io.grape.benchmarks.vectors.VectorsPage;
 import io.grape.benchmarks.vectors.VectorsResult;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,12 +60,6 @@ final class VectorsCommand implements Callable<Integer> {
             description = "Where sets and indexes are kept (default: ${DEFAULT-VALUE}).")
     private Path work;
 
-    @Option(
-            names = "--page",
-            paramLabel = "DIR",
-            description = "Writes a page for each set there, with its pictures, for the documentation.")
-    private Path page;
-
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
@@ -80,11 +73,6 @@ final class VectorsCommand implements Callable<Integer> {
             List<Report> reports = result.reports();
             for (int i = 0; i < reports.size(); i++) {
                 bench.finish(reports.get(i), "vectors-" + result.name() + "-" + i);
-            }
-        }
-        if (page != null) {
-            for (VectorsResult result : results) {
-                out.println("written to " + VectorsPage.write(page, result));
             }
         }
         return 0;

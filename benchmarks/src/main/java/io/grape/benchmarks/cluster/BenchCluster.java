@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -172,11 +173,18 @@ public final class BenchCluster implements AutoCloseable {
     public void awaitWritable(GrapeClient client, CollectionInfo collection, int ids) {
         float[] vector = new float[collection.dimension()];
         Arrays.fill(vector, 1);
+        load(client, collection, ids, id -> {
+            vector[0] = id;
+            return vector;
+        });
+        }
+
+        /** Upserts the points 0 to {@code ids - 1} in batches, and throws if any is rejected. */
+        public static void load(GrapeClient client, CollectionInfo collection, int ids, IntFunction<float[]> vectors) {
         FirstRefusal refusal = new FirstRefusal();
-        try (BatchIngestor ingestor = new BatchIngestor(client, collection, 64, 32, refusal)) {
+        try (BatchIngestor ingestor = new BatchIngestor(client, collection, 128, 32, refusal)) {
             for (int id = 0; id < ids; id++) {
-                vector[0] = id;
-                ingestor.add(id, vector, null);
+                ingestor.add(id, vectors.apply(id), null);
             }
             ingestor.flush();
             if (ingestor.failed() > 0) {

@@ -6,9 +6,6 @@ import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.BarChart;
-import io.grape.benchmarks.report.chart.BarChart.Bar;
 import io.grape.cli.demo.ClusterWatch;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
@@ -19,7 +16,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -121,13 +117,11 @@ public final class FailoverBenchmark {
                         "from the fault until a living node says that it leads the group in a later term")
                 .fact(
                         "writes again",
-                        "longest time between two acknowledged writes of one client with default settings; bar: p50 < 1000")
+                        "longest time between two acknowledged writes of one client with default settings")
                 .fact(
                         "until the fault is done",
                         "of a kill: until the process is gone; the system closes its port shortly before")
                 .fact("cut off", "no Raft message comes or goes; clients still reach the node");
-        List<Bar> leaders = new ArrayList<>();
-        List<Bar> writes = new ArrayList<>();
         for (Loss loss : Loss.values()) {
             Figures figures = repeat(loss, collection, settings);
             report.row(
@@ -139,21 +133,8 @@ public final class FailoverBenchmark {
                     at(figures.writesMs(), 1),
                     (double) figures.refused(),
                     at(figures.faultMs(), 0.5));
-            leaders.add(bar(figures.leaderMs()));
-            writes.add(bar(figures.writesMs()));
         }
-        report.chart(new BarChart(
-                "Loss of a leader, " + times + " times each: median, least and greatest",
-                Axis.linear("ms"),
-                Arrays.stream(Loss.values()).map(loss -> loss.text).toList(),
-                List.of(
-                        new BarChart.Series("another leader", leaders),
-                        new BarChart.Series("clients write again", writes))));
         return report;
-    }
-
-    private static Bar bar(List<Double> figures) {
-        return new Bar(at(figures, 0.5), at(figures, 0), at(figures, 1));
     }
 
     /** Returns a quantile, 0 to 1. */

@@ -5,18 +5,15 @@ import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.growth.Foreground.Seen;
-import io.grape.benchmarks.report.Baseline;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.cli.demo.cluster.Await;
-import io.grape.client.BatchIngestor;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
-import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
@@ -74,8 +71,7 @@ public final class GrowthBenchmark {
     private final PrintWriter progress;
     private final Report users;
     private final Report moved;
-    private @Nullable Baseline searchesBefore;
-    private @Nullable Baseline writesBefore;
+    private @Nullable Seen before;
 
     /**
      * How much of it.
@@ -104,8 +100,7 @@ public final class GrowthBenchmark {
                                 + " components before, Euclidean, drawn by their numbers")
                 .fact(
                         "users",
-                        "open loop, latency from the intended time; searches linearizable, k 10, writes of one point")
-                .fact("bar", "p99 while it changes at most twice that of before; no acknowledged write lost");
+                        "open loop, latency from the intended time; searches linearizable, k 10, writes of one point");
         this.moved = new Report("The same, what was moved", MOVED).facts(Machine.describe(home));
     }
 
@@ -122,7 +117,6 @@ public final class GrowthBenchmark {
         try (BenchCluster cluster = BenchCluster.start(home.resolve("nodes"), wanted)) {
             GrowthBenchmark benchmark = new GrowthBenchmark(settings, cluster, progress, home);
             benchmark.measure();
-            benchmark.copy(home);
             return List.of(benchmark.users, benchmark.moved);
         } finally {
             Directories.remove(home);
@@ -140,7 +134,7 @@ public final class GrowthBenchmark {
             CollectionInfo collection = cluster.collection(client, "points", DIMENSION, Metric.EUCLIDEAN);
             Foreground foreground =
                     new Foreground(client, collection, settings.points(), settings.searches(), settings.writes());
-            ingest(client, collection, foreground);
+            BenchCluster.load(client, collection, settings.points(), foreground::vector);
             cluster.awaitLinked(PATIENCE); // or the phase before, which the others are compared with, would be slower
             var _ = data.look();
             say("points are there; the phase before begins");
@@ -167,29 +161,6 @@ public final class GrowthBenchmark {
             row("after", stretch(foreground, settings.seconds()));
             check(client, collection, foreground);
         }
-    }
-
-    private void ingest(GrapeClient client, CollectionInfo collection, Foreground foreground) {
-        try (BatchIngestor ingestor = new BatchIngestor(client, collection, 128, 32, Quiet.LISTENER)) {
-            for (long id = 0; id < settings.points(); id++) {
-                ingestor.add(id, foreground.vector(id), null);
-            }
-            ingestor.flush();
-            if (ingestor.failed() > 0) {
-                throw new GrapeException(ErrorCode.TIMED_OUT, ingestor.failed() + " points were not taken");
-            }
-        }
-    }
-
-    /** Counts what was refused; the ids are not needed. */
-    private enum Quiet implements BatchIngestor.Listener {
-        LISTENER;
-
-        @Override
-        public void onAcknowledged(long[] ids, int count, WriteResult result) {}
-
-        @Override
-        public void onFailed(long[] ids, int count, GrapeException error) {}
     }
 
     private static Seen stretch(Foreground foreground, double seconds) {
@@ -360,9 +331,8 @@ public final class GrowthBenchmark {
     private void row(String name, Seen seen) {
         Outcome searches = seen.searches();
         Outcome writes = seen.writes();
-        if (searchesBefore == null || writesBefore == null) {
-            searchesBefore = new Baseline(searches.millis(99), searches.stolenPercent()).explainIn(users);
-            writesBefore = new Baseline(writes.millis(99), searches.stolenPercent());
+        if (before == null) {
+            before = seen;
         }
         say(String.format(
                 Locale.ROOT,
@@ -378,12 +348,12 @@ public final class GrowthBenchmark {
                 searches.perSecond(),
                 searches.millis(50),
                 searches.millis(99),
-                searchesBefore.ratioOf(searches.millis(99)),
+                searches.millis(99) / before.searches().millis(99),
                 (double) searches.failed(),
                 writes.perSecond(),
                 writes.millis(50),
                 writes.millis(99),
-                writesBefore.ratioOf(writes.millis(99)),
+                writes.millis(99) / before.writes().millis(99),
                 (double) writes.failed(),
                 searches.seconds(),
                 searches.stolenPercent());
@@ -414,19 +384,5 @@ public final class GrowthBenchmark {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT, absent + " acknowledged writes are lost; " + points + " points are there");
         }
-    }
-
-    /** The files of one node, copied and forced: what moving data costs a disk at least. */
-    private void copy(Path home) throws IOException {
-        PlainCopy copy = PlainCopy.of(cluster.processes().dataDirectory(1), home.resolve("copy"));
-        moved.row(
-                "a plain copy of node 1's files, forced",
-                copy.bytes() / (double) (1 << 20),
-                copy.bytes() / (double) (1 << 20) / copy.seconds(),
-                copy.bytes() / (double) (Float.BYTES * DIMENSION) / copy.seconds(),
-                copy.seconds(),
-                0.0,
-                Double.NaN,
-                Double.NaN);
     }
 }

@@ -1,4 +1,4 @@
-/** How fast a file is taken in, beside what a journal sustains for the same bytes on the same disk. */
+/** Measures the file import rate. */
 @NullMarked
 package io.grape.benchmarks.ingest;
 

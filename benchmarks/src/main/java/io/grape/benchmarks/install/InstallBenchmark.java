@@ -5,7 +5,6 @@ import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.Baseline;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -21,10 +20,8 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.store.checkpoint.CheckpointCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -167,7 +164,6 @@ public final class InstallBenchmark {
         // Only now: young JVMs have a tail of their own, beside which anything would look flat.
         Report report = new Report("Snapshot install under traffic", COLUMNS);
         Outcome before = row(report, "before", leader, () -> arrivals.until(after(settings.seconds())));
-        Baseline usual = new Baseline(before.millis(99), before.stolenPercent()).explainIn(report);
         comeBack(follower);
         Outcome during = row(
                 report,
@@ -177,7 +173,6 @@ public final class InstallBenchmark {
         Outcome later = row(report, "after", leader, () -> arrivals.until(after(settings.seconds())));
 
         Transfer transfer = Objects.requireNonNull(transfer(follower));
-        double copyMibPerSecond = plainCopy(cluster.dataDirectory(leader).resolve("collections"), home.resolve("copy"));
         backUp(report, arrivals, leader, home.resolve("backup"));
         drop(report, collection, leader);
         return report.facts(Machine.describe(home))
@@ -194,10 +189,9 @@ public final class InstallBenchmark {
                                 + settings.sendMibPerSecond() + " MiB/s")
                 .fact(
                         "install",
-                        text(transfer.mib() / transfer.seconds(), "MiB/s") + "; a plain copy and force of the leader's "
-                                + "files: " + text(copyMibPerSecond, "MiB/s"))
-                .fact("p99 during / before", text(usual.ratioOf(during.millis(99)), "(bar: 2)"))
-                .fact("p99 after / before", text(usual.ratioOf(later.millis(99)), ""));
+                        text(transfer.mib() / transfer.seconds(), "MiB/s"))
+                .fact("p99 during / before", text(during.millis(99) / before.millis(99), ""))
+                .fact("p99 after / before", text(later.millis(99) / before.millis(99), ""));
     }
 
     /** Copies the leader's checkpoint to the disk that the nodes are on. */
@@ -377,30 +371,5 @@ public final class InstallBenchmark {
         } catch (IOException | UncheckedIOException ex) {
             return 0; // a file that was replaced while it was looked at; the caller asks again
         }
-    }
-
-    private static double plainCopy(Path from, Path to) throws IOException {
-        long beginNs = System.nanoTime();
-        long bytes = 0;
-        List<Path> files;
-        try (Stream<Path> all = Files.walk(from)) {
-            files = all.filter(Files::isRegularFile)
-                    .filter(file -> !file.getFileName().toString().startsWith("ids"))
-                    .toList();
-        }
-        Files.createDirectories(to);
-        for (int i = 0; i < files.size(); i++) {
-            try (FileChannel source = FileChannel.open(files.get(i), StandardOpenOption.READ);
-                    FileChannel target = FileChannel.open(
-                            to.resolve(Integer.toString(i)), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                long length = source.size();
-                for (long at = 0; at < length; ) {
-                    at += source.transferTo(at, length - at, target);
-                }
-                target.force(true);
-                bytes += length;
-            }
-        }
-        return bytes / (double) (1 << 20) / ((System.nanoTime() - beginNs) / 1e9);
     }
 }

@@ -196,8 +196,7 @@ public final class LonghaulBenchmark {
                                 settings.warmUpMinutes()))
                 .fact("not answered", failed + " writes, " + searched.failed() + " searches")
                 .fact("search p99, warm-up included", String.format(Locale.ROOT, "%.2f ms", searched.millis(99)))
-                .fact("idle", settings.idleSeconds() + " s, after a third of that")
-                .fact("bar", "0 collections in 10 minutes");
+                .fact("idle", settings.idleSeconds() + " s, after a third of that");
     }
 
     private void row(

@@ -24,7 +24,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * The consensus core without threads, disk and network: what three replicas do together for so many proposals, from the leader's log to
- * the commit at all, and what one of them alone does. Bar: nothing allocated.
+ * the commit at all, and what one of them alone does.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -18,21 +18,20 @@ import org.HdrHistogram.Histogram;
  */
 record CellLine(int size, Offer offer, double perSecond, long failed, Conditions conditions, Histogram latencyNs) {
     private static final String MARK = "CELL";
-    private static final int FIELDS = 11;
+    private static final int FIELDS = 9;
 
     /**
      * What else explains the figures of a cell.
      *
      * @param stolenPercent of the processors' time meanwhile, which the host kept
-     * @param used          by members and client meanwhile
-     * @param warmUpSeconds before the first cell
+     * @param cpuSeconds    CPU time of the members and the client
      */
-    record Conditions(double stolenPercent, ProcessorTime used, double warmUpSeconds) {}
+    record Conditions(double stolenPercent, double cpuSeconds) {}
 
     /** Returns the processor time of members and client for each committed entry, in microseconds; NaN if there was none. */
     double processorMicros() {
         long entries = latencyNs.getTotalCount();
-        return entries == 0 ? Double.NaN : conditions.used().seconds() * 1e6 / entries;
+        return entries == 0 ? Double.NaN : conditions.cpuSeconds() * 1e6 / entries;
     }
 
     String print() {
@@ -50,9 +49,7 @@ record CellLine(int size, Offer offer, double perSecond, long failed, Conditions
                 Double.toString(perSecond),
                 Long.toString(failed),
                 Double.toString(conditions.stolenPercent()),
-                Double.toString(conditions.used().seconds()),
-                Double.toString(conditions.used().compilerSeconds()),
-                Double.toString(conditions.warmUpSeconds()),
+                Double.toString(conditions.cpuSeconds()),
                 Base64.getEncoder().encodeToString(packed));
     }
 
@@ -69,10 +66,9 @@ record CellLine(int size, Offer offer, double perSecond, long failed, Conditions
                     Long.parseLong(fields[5]),
                     new Conditions(
                             Double.parseDouble(fields[6]),
-                            new ProcessorTime(Double.parseDouble(fields[7]), Double.parseDouble(fields[8])),
-                            Double.parseDouble(fields[9])),
+                            Double.parseDouble(fields[7])),
                     Histogram.decodeFromCompressedByteBuffer(
-                            ByteBuffer.wrap(Base64.getDecoder().decode(fields[10])), 0)));
+                            ByteBuffer.wrap(Base64.getDecoder().decode(fields[8])), 0)));
         } catch (DataFormatException damaged) {
             throw new IllegalArgumentException("a cell of the client cannot be read: " + line, damaged);
         }

@@ -1,14 +1,18 @@
 package io.grape.benchmarks.replication;
 
+import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.replication.CellLine.Conditions;
 import io.grape.benchmarks.replication.LoadLoop.Cell;
 import io.grape.benchmarks.report.StolenTime;
 import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.DoubleSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -19,10 +23,11 @@ import java.util.stream.Stream;
  */
 final class ClientMain {
     private static final int WARM_UP_WINDOW = 64;
+    private static final double WARM_UP_PASS_SECONDS = 10;
 
     private ClientMain() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) {
         Load load = Load.of(Arrays.asList(arguments).subList(3, arguments.length));
         LoadLoop loop = new LoadLoop(IdleMode.of(load.idle()).newStrategy());
         long[] processIds = LongStream.concat(
@@ -30,28 +35,30 @@ final class ClientMain {
                         Stream.of(arguments[2].split(",", -1)).mapToLong(Long::parseLong))
                 .toArray();
         try (LogClient client = connect(arguments, load, loop)) {
-            run(load, loop, client, () -> ProcessorTime.of(processIds), System.out::println);
+            run(load, loop, client, () -> cpuSeconds(processIds), System.out::println);
         }
     }
 
     /**
      * Warms up and runs every cell; says each as a {@link CellLine}, and why entries failed if some did.
      *
-     * @param used by members and client so far
+     * @param used cumulative CPU seconds of the members and the client
      */
-    static void run(Load load, LoadLoop loop, LogClient client, Supplier<ProcessorTime> used, Consumer<String> lines) {
+    static void run(Load load, LoadLoop loop, LogClient client, DoubleSupplier used, Consumer<String> lines) {
         // What a size needs is made now: a request of another kind after the warm-up would undo much of it.
         load.sizes().forEach(client::entryBytes);
-        double warmUpSeconds = load.warmUp().run(seconds -> warmUpPass(load, loop, client, seconds), used);
+        for (double left = load.warmUpSeconds(); left > 0; left -= WARM_UP_PASS_SECONDS) {
+            warmUpPass(load, loop, client, Math.min(left, WARM_UP_PASS_SECONDS));
+        }
         for (int size : load.sizes()) {
             client.entryBytes(size);
             double saturation = 0;
             for (Offer offer : load.offers()) {
-                ProcessorTime usedBefore = used.get();
+                double usedBefore = used.getAsDouble();
                 StolenTime before = StolenTime.now();
                 Cell cell = offer(loop, client, offer, saturation, load.seconds());
                 Conditions conditions = new Conditions(
-                        StolenTime.now().percentSince(before), used.get().since(usedBefore), warmUpSeconds);
+                        StolenTime.now().percentSince(before), used.getAsDouble() - usedBefore);
                 saturation = saturation(saturation, offer, cell);
                 lines.accept(new CellLine(size, offer, cell.perSecond(), cell.failed(), conditions, cell.latencyNs())
                         .print());
@@ -98,11 +105,10 @@ final class ClientMain {
         return offer.kind() == Offer.Kind.WINDOW ? Math.max(before, cell.perSecond()) : before;
     }
 
-    private static LogClient connect(String[] arguments, Load load, LoadLoop loop) throws IOException {
+    private static LogClient connect(String[] arguments, Load load, LoadLoop loop) {
         return switch (arguments[0]) {
             case GrapeContender.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), load.idle(), loop);
             case AeronContender.NAME -> new AeronLogClient(arguments[1], load.idle(), loop);
-            case BareContender.NAME -> BareContender.Client.connect(arguments[1], loop);
             default -> client(RaftLibrary.named(arguments[0]).orElseThrow(), arguments[1], loop);
         };
     }
@@ -116,6 +122,22 @@ final class ClientMain {
                     .newInstance(endpoints, loop);
         } catch (ReflectiveOperationException failed) {
             throw new IllegalStateException("the client of " + library.title() + " cannot be made", failed);
+        }
+    }
+
+    /** Returns the total CPU time of the processes, or NaN on a system without /proc. */
+    private static double cpuSeconds(long[] processIds) {
+        if (!Files.isDirectory(Path.of("/proc/self"))) {
+            return Double.NaN;
+        }
+        try {
+            double seconds = 0;
+            for (long processId : processIds) {
+                seconds += ProcStat.of(processId).cpuSeconds();
+            }
+            return seconds;
+        } catch (IOException ex) {
+            throw new UncheckedIOException("A cluster member has exited. See its log for the cause.", ex);
         }
     }
 }

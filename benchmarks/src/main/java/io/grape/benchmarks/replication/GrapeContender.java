@@ -3,19 +3,14 @@ package io.grape.benchmarks.replication;
 import io.grape.benchmarks.cluster.NodeProgram;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Three node processes of ours, started as an operator starts them. */
 final class GrapeContender implements Contender {
     static final String NAME = "grape";
-
-    /** Among the peers: nodes of ours that {@link LogOnlyNode store nothing}. */
-    static final String LOG_ONLY = "log-only";
 
     private final LocalCluster cluster;
 
@@ -27,12 +22,11 @@ final class GrapeContender implements Contender {
      * Ours at a sync policy.
      *
      * @param groups that share the entries; 1 is one log, as the peers have, and 0 one for each node, as it is by default
-     * @param stores whether the points are stored, as they are in all that is shipped
      */
-    record Ours(String policy, String idle, int mtuLength, int groups, boolean stores) implements Launch {
+    record Ours(String policy, String idle, int mtuLength, int groups) implements Launch {
         @Override
         public String name() {
-            return (stores ? "Grape, " : "Grape, log only, ") + policy;
+            return "Grape, " + policy;
         }
 
         @Override
@@ -42,7 +36,7 @@ final class GrapeContender implements Contender {
 
         @Override
         public Contender start(Path directory) throws IOException {
-            ClusterSpec spec = new ClusterSpec(ReplicationBenchmark.MEMBERS, directory, program(), policy);
+            ClusterSpec spec = new ClusterSpec(ReplicationBenchmark.MEMBERS, directory, NodeProgram.of(AeronTuning.jvmOptions(mtuLength)), policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");
@@ -52,14 +46,6 @@ final class GrapeContender implements Contender {
             }
             cluster.startAll();
             return new GrapeContender(cluster);
-        }
-
-        private List<String> program() throws IOException {
-            List<String> options = new ArrayList<>(AeronTuning.jvmOptions(mtuLength));
-            if (stores) {
-                return NodeProgram.of(options);
-            }
-            return JavaCommand.of(LogOnlyNode.class.getName(), options);
         }
     }
 

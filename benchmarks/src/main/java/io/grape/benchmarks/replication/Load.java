@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param windows entries in flight, closed loop
  * @param shares  percent of the most that any of the windows took, open loop
  * @param seconds of each cell, after a warm-up before the first one
- * @param warmUp  before the first cell
+ * @param warmUpSeconds  before the first cell
  * @param idle    backoff, yield or busy-spin, for members and client
  * @param mtuLength bytes of the longest datagram of those that use Aeron
  */
@@ -23,7 +23,7 @@ public record Load(
         List<Integer> windows,
         List<Integer> shares,
         double seconds,
-        WarmUp warmUp,
+        double warmUpSeconds,
         String idle,
         int mtuLength) {
     /**
@@ -52,7 +52,7 @@ public record Load(
 
     /** Returns how long the warm-up and all cells take at most, without connecting. */
     double totalSeconds() {
-        return warmUp.mostSeconds() + sizes.size() * offers().size() * seconds;
+        return warmUpSeconds + sizes.size() * offers().size() * seconds;
     }
 
     List<String> arguments() {
@@ -62,8 +62,7 @@ public record Load(
                 text(windows),
                 text(shares),
                 Double.toString(seconds),
-                Double.toString(warmUp.leastSeconds()),
-                Double.toString(warmUp.mostSeconds()),
+                Double.toString(warmUpSeconds),
                 idle,
                 Integer.toString(mtuLength));
     }
@@ -75,9 +74,9 @@ public record Load(
                 numbers(arguments.get(2)),
                 numbers(arguments.get(3)),
                 Double.parseDouble(arguments.get(4)),
-                new WarmUp(Double.parseDouble(arguments.get(5)), Double.parseDouble(arguments.get(6))),
-                arguments.get(7),
-                Integer.parseInt(arguments.get(8)));
+                Double.parseDouble(arguments.get(5)),
+                arguments.get(6),
+                Integer.parseInt(arguments.get(7)));
     }
 
     private static String text(List<Integer> numbers) {

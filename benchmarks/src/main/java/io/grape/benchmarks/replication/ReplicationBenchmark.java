@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
@@ -26,15 +25,12 @@ import org.HdrHistogram.Histogram;
  */
 public final class ReplicationBenchmark {
     /** The names of all peers, with commas between them. */
-    public static final String PEERS = "aeron-cluster,log-only,bare-log,bare-store,sofa-jraft,ratis";
+    public static final String PEERS = "aeron-cluster,sofa-jraft,ratis";
 
     static final int MEMBERS = 3;
 
     /** The same small heap for every member; what is large lies outside of it. */
     static final List<String> HEAP = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
-
-    private static final Set<String> YARDSTICKS =
-            Set.of(GrapeContender.LOG_ONLY, BareContender.NAME, BareContender.STORING);
     private static final Duration CONNECTING = Duration.ofMinutes(2);
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99};
     private static final List<Column> COLUMNS = List.of(
@@ -46,8 +42,6 @@ public final class ReplicationBenchmark {
             Column.lower("max ms", 1),
             Column.lower("not acknowledged", 0),
             Column.lower("processor us an entry", 1),
-            new Column("of that compilers %", 0),
-            new Column("warm-up s", 0),
             new Column("kept by the host %", 1));
 
     private record Key(Contender.Launch contender, int size, Offer offer) {
@@ -76,17 +70,16 @@ public final class ReplicationBenchmark {
      * @param policy     force or none
      * @param peers      beside ours, of {@link #PEERS}
      * @param groups     of ours
-     * @return by the names of their files: a report for each size, and one of {@link ReplicationBars the bars} for ours and for each yardstick
+     * @return by the names of their files: a report for each size
      * @throws IOException if a process fails; with what it printed last
      */
     public static Map<String, Report> run(
             Path directory, String policy, List<String> peers, int groups, Load load, int rounds) throws IOException {
         List<Contender.Launch> contenders = new ArrayList<>();
-        contenders.add(new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups, true));
-        Contender.Launch logOnly = new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups, false);
+        contenders.add(new GrapeContender.Ours(policy, load.idle(), load.mtuLength(), groups));
         boolean forces = policy.equals("force");
         for (String peer : peers) {
-            contenders.add(peer.equals(GrapeContender.LOG_ONLY) ? logOnly : peer(peer, forces, load, directory));
+            contenders.add(peer(peer, forces, load, directory));
         }
         ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, load, rounds, groups);
         Map<String, String> machine = machine(directory);
@@ -99,42 +92,12 @@ public final class ReplicationBenchmark {
         for (int size : load.sizes()) {
             reports.put("replication-" + policy + "-" + size, benchmark.report(policy, size, machine));
         }
-        reports.put("replication-" + policy + "-bars", benchmark.bars(policy, contenders.getFirst()));
-        // A bar that a yardstick misses too says more of the machine than of us.
-        for (int i = 0; i < peers.size(); i++) {
-            if (YARDSTICKS.contains(peers.get(i))) {
-                String name = "replication-" + policy + "-bars-" + peers.get(i);
-                reports.put(name, benchmark.bars(policy, contenders.get(i + 1)));
-            }
-        }
         return reports;
-    }
-
-    private Report bars(String policy, Contender.Launch judged) {
-        ReplicationBars bars = new ReplicationBars(judged.name(), policy);
-        cells.forEach((key, own) -> {
-            if (key.contender().equals(judged)) {
-                bars.add(own, cellsOf(AeronContender.NAME, key));
-            }
-        });
-        return bars.report();
-    }
-
-    /** The rounds of another contender in the same cell. */
-    private List<CellLine> cellsOf(String kind, Key same) {
-        return cells.entrySet().stream()
-                .filter(cell -> cell.getKey().contender().kind().equals(kind))
-                .flatMap(cell -> cell.getValue().stream())
-                .filter(line -> line.size() == same.size() && line.offer().equals(same.offer()))
-                .toList();
     }
 
     private static Contender.Launch peer(String name, boolean forces, Load load, Path directory) throws IOException {
         if (name.equals(AeronContender.NAME)) {
             return new AeronContender.Theirs(forces ? 1 : 0, load.idle(), load.mtuLength());
-        }
-        if (name.equals(BareContender.NAME) || name.equals(BareContender.STORING)) {
-            return new BareContender.Yardstick(forces, name.equals(BareContender.STORING));
         }
         RaftLibrary library = RaftLibrary.named(name)
                 .orElseThrow(() -> new IOException("no peer '" + name + "'; there are " + PEERS));
@@ -189,22 +152,13 @@ public final class ReplicationBenchmark {
                 .fact(
                         "ours",
                         "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
-                .fact(
-                        "log only",
-                        "the same, but each replica drops the point, as the peers do; not a build that is shipped")
                 .fact("Aeron Cluster", "a message of that many bytes, answered with 8 by the clustered service")
-                .fact(
-                        "bare log",
-                        "sockets, a write and its force, and no consensus: what the machine allows; its threads block")
-                .fact(
-                        "with a store",
-                        "the same, and each member upserts each entry into a store like ours; no checkpoints")
                 .fact(
                         "SOFAJRaft, Apache Ratis",
                         "an entry of that many bytes over its own RPC, answered by a state machine that does nothing;"
                                 + " its threads wait as they do by default")
                 .fact("processor time", "of the three members and the client, in the kernel and outside of it")
-                .fact("warm-up", load.warmUp().describe());
+                .fact("warm-up", load.warmUpSeconds() + " s");
         List<LineChart.Series> latencies = new ArrayList<>();
         cells.forEach((key, lines) -> {
             if (key.size() == size) {
@@ -245,8 +199,6 @@ public final class ReplicationBenchmark {
             latency.getMaxValue() / 1e6,
             cell.failed(),
             cell.processorMicros(),
-            cell.conditions().used().compilerPercent(),
-            cell.conditions().warmUpSeconds(),
             cell.conditions().stolenPercent()
         };
     }

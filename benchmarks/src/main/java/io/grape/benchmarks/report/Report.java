@@ -1,9 +1,6 @@
 package io.grape.benchmarks.report;
 
-import io.grape.benchmarks.report.chart.BarChart;
-import io.grape.benchmarks.report.chart.BarChart.Bar;
-import io.grape.benchmarks.report.chart.Chart;
-import io.grape.benchmarks.report.chart.TableChart;
+import io.grape.benchmarks.report.chart.LineChart;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -15,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 import tools.jackson.core.JsonEncoding;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -27,7 +23,7 @@ public final class Report {
     private final List<Column> columns;
     private final Map<String, String> facts = new LinkedHashMap<>();
     private final List<Row> rows = new ArrayList<>();
-    private final List<Chart> charts = new ArrayList<>();
+    private final List<LineChart> charts = new ArrayList<>();
 
     /** Which figures of a column are the good ones. */
     public enum Better {
@@ -59,24 +55,9 @@ public final class Report {
         public static Column higher(String name, int decimals) {
             return new Column(name, decimals, Better.HIGHER);
         }
-
-        private String heading() {
-            return switch (better) {
-                case LOWER -> name + " (less is better)";
-                case HIGHER -> name + " (more is better)";
-                case NEITHER -> name;
-            };
-        }
     }
 
     private record Row(String name, List<Double> figures, List<List<Double>> rounds) {
-        /** Returns a figure, with the range of its rounds if there were several. */
-        Bar bar(int column) {
-            List<Double> each = rounds.isEmpty() ? List.of() : rounds.get(column);
-            return each.size() < 2
-                    ? new Bar(figures.get(column))
-                    : new Bar(figures.get(column), Collections.min(each), Collections.max(each));
-        }
     }
 
     /**
@@ -145,7 +126,7 @@ public final class Report {
     }
 
     /** Adds a picture. */
-    public void chart(Chart chart) {
+    public void chart(LineChart chart) {
         charts.add(chart);
     }
 
@@ -163,16 +144,6 @@ public final class Report {
             files.add(file);
         }
         return files;
-    }
-
-    /** Returns the table as a picture. */
-    public Chart tableChart() {
-        List<BarChart.Series> panels = IntStream.range(0, columns.size())
-                .mapToObj(i -> new BarChart.Series(
-                        columns.get(i).heading(),
-                        rows.stream().map(row -> row.bar(i)).toList()))
-                .toList();
-        return new TableChart(title, rows.stream().map(Row::name).toList(), panels);
     }
 
     /** Prints the facts and the table, in Markdown. */
@@ -194,7 +165,7 @@ public final class Report {
             for (int i = 0; i < columns.size(); i++) {
                 line.append(' ')
                         .append(text(row.figures().get(i), columns.get(i)))
-                        .append(spread(row.bar(i), columns.get(i)))
+                        .append(spread(row.rounds().isEmpty() ? List.of() : row.rounds().get(i), columns.get(i)))
                         .append(" |");
             }
             out.println(line);
@@ -203,8 +174,10 @@ public final class Report {
         out.flush();
     }
 
-    private static String spread(Bar bar, Column column) {
-        return Double.isNaN(bar.low()) ? "" : " (" + text(bar.low(), column) + "-" + text(bar.high(), column) + ")";
+    private static String spread(List<Double> rounds, Column column) {
+        return rounds.size() < 2
+                ? ""
+                : " (" + text(Collections.min(rounds), column) + "-" + text(Collections.max(rounds), column) + ")";
     }
 
     private static String text(double figure, Column column) {

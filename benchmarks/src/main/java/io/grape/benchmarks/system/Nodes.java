@@ -3,24 +3,17 @@ package io.grape.benchmarks.system;
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.vectors.data.Corpus;
-import io.grape.client.BatchIngestor;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.SearchHit;
 import io.grape.client.SearchResult;
-import io.grape.client.WriteResult;
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** What benchmarks of the system do with the nodes. One thread, except where it says so. */
 final class Nodes {
     static final int K = 10;
-    private static final int BATCH_POINTS = 128;
-    private static final int BATCHES_IN_FLIGHT = 32;
 
     private final BenchCluster cluster;
     private final GrapeClient client;
@@ -34,45 +27,14 @@ final class Nodes {
         this.corpus = corpus;
     }
 
-    /** Counts what was refused; the ids are not needed. */
-    private enum Quiet implements BatchIngestor.Listener {
-        LISTENER;
-
-        @Override
-        public void onAcknowledged(long[] ids, int count, WriteResult result) {}
-
-        @Override
-        public void onFailed(long[] ids, int count, GrapeException error) {}
-    }
-
-    /**
-     * Stores rows under their numbers, and goes round after the last.
-     *
-     * @param from  number of the first
-     * @param ended asked before each
-     * @return points acknowledged
-     */
-    static long ingest(GrapeClient client, CollectionInfo collection, Corpus corpus, long from, BooleanSupplier ended) {
-        float[] vector = new float[corpus.set().dimension()];
-        try (BatchIngestor ingestor =
-                new BatchIngestor(client, collection, BATCH_POINTS, BATCHES_IN_FLIGHT, Quiet.LISTENER)) {
-            for (long number = from; !ended.getAsBoolean(); number++) {
-                corpus.read((int) (number % corpus.count()), vector);
-                ingestor.add(number, vector, null);
-            }
-            ingestor.flush();
-            if (ingestor.failed() > 0) {
-                throw new GrapeException(ErrorCode.TIMED_OUT, ingestor.failed() + " points were not taken");
-            }
-            return ingestor.acknowledged();
-        }
-    }
-
     /** Stores every row once; returns how long that took, in seconds. */
     double ingestAll() {
         long beginNs = System.nanoTime();
-        long[] left = {corpus.count()};
-        ingest(client, collection, corpus, 0, () -> left[0]-- == 0);
+        float[] vector = new float[corpus.set().dimension()];
+        BenchCluster.load(client, collection, corpus.count(), id -> {
+            corpus.read(id, vector);
+            return vector;
+        });
         return (System.nanoTime() - beginNs) / 1e9;
     }
 

@@ -9,9 +9,6 @@ import io.grape.benchmarks.process.ChildJvm;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.BarChart;
-import io.grape.benchmarks.report.chart.BarChart.Bar;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.client.CollectionInfo;
@@ -30,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Ingestion and search through three replicas, the same over Lucene in one process, and then the tail of searches while other things go on.
+ * Ingestion and search through three replicas, compared with Lucene in a single process.
  */
 public final class SystemBenchmark {
     private static final List<String> LUCENE_HEAP = List.of("-Xms64m", "-Xmx2g");
@@ -54,12 +51,11 @@ public final class SystemBenchmark {
     /**
      * How much of it.
      *
-     * @param seconds  of each load and each phase
+     * @param seconds  of each load
      * @param inFlight searches at once, closed loop
-     * @param rate     searches a second in the phases, open loop
      * @param lucene   whether Lucene runs too
      */
-    public record Settings(double seconds, int inFlight, int rate, boolean lucene) {}
+    public record Settings(double seconds, int inFlight, boolean lucene) {}
 
     private SystemBenchmark(VectorSet set, Settings settings, PrintWriter progress) {
         this.set = set;
@@ -72,10 +68,9 @@ public final class SystemBenchmark {
      *
      * @param directory on the disk to measure; what is made there is removed
      * @param set       prepared
-     * @return operations, then the flat tail
      * @throws IOException if a process fails
      */
-    public static List<Report> run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
+    public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
             throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
         try {
@@ -85,7 +80,7 @@ public final class SystemBenchmark {
         }
     }
 
-    private List<Report> measure(Path home) throws IOException {
+    private Report measure(Path home) throws IOException {
         Corpus corpus = Corpus.open(set);
         Report report = new Report(
                         "The whole system, " + set.name() + ", " + set.rows() + " points of " + set.dimension(),
@@ -97,11 +92,9 @@ public final class SystemBenchmark {
                         "searches",
                         "k " + Nodes.K + ", " + settings.inFlight() + " in flight, closed loop, " + settings.seconds()
                                 + " s each, the node's own width");
-        Map<String, double[]> rates = new LinkedHashMap<>();
         if (settings.lucene()) {
-            lucene(home, report, rates);
+            lucene(home, report);
         }
-        Report tail;
         try (BenchCluster cluster = BenchCluster.start(home.resolve("nodes"), Wanted.THREE);
                 GrapeClient client = cluster.connect(REQUEST_TIMEOUT)) {
             CollectionInfo collection = cluster.collection(
@@ -109,29 +102,17 @@ public final class SystemBenchmark {
             Nodes nodes = new Nodes(cluster, client, collection, corpus);
             say("ingestion of " + set.rows() + " points begins");
             double seconds = nodes.ingestAll();
-            row(report, rates, "Grape, ingestion, x3, force", set.rows() / seconds, seconds);
+            row(report, "Grape, ingestion, x3, force", set.rows() / seconds, seconds);
             say("ingestion took " + seconds + " s; now the graphs are completed");
             double linked = nodes.awaitLinked();
             row(
                     report,
-                    rates,
                     "Grape, ingestion until every point is linked",
                     set.rows() / (seconds + linked),
                     seconds + linked);
-            searches(report, rates, nodes, client, collection);
-            tail = new FlatTail(cluster, client, collection, corpus, settings).measure(home, progress);
+            searches(report, nodes, client, collection);
         }
-        List<String> names = List.copyOf(rates.keySet()).stream()
-                .filter(name -> !name.contains("ingestion"))
-                .toList();
-        report.chart(new BarChart(
-                "Searches a second, " + set.name(),
-                Axis.linear("searches/s"),
-                names,
-                List.of(new BarChart.Series(
-                        "closed loop",
-                        names.stream().map(name -> new Bar(rates.get(name)[0])).toList()))));
-        return List.of(report, tail);
+        return report;
     }
 
     private void say(String line) {
@@ -139,14 +120,13 @@ public final class SystemBenchmark {
         progress.flush();
     }
 
-    private static void row(Report report, Map<String, double[]> rates, String name, double perSecond, double seconds) {
+    private static void row(Report report, String name, double perSecond, double seconds) {
         double none = Double.NaN;
         report.row(name, perSecond, none, none, none, none, none, none, seconds);
-        rates.put(name, new double[] {perSecond});
     }
 
     private void searches(
-            Report report, Map<String, double[]> rates, Nodes nodes, GrapeClient client, CollectionInfo collection) {
+            Report report, Nodes nodes, GrapeClient client, CollectionInfo collection) {
         // The same point once more: its position is the newest there is.
         float[] first = new float[set.dimension()];
         first[0] = 1;
@@ -172,11 +152,10 @@ public final class SystemBenchmark {
                     figures[5],
                     recall,
                     outcome.seconds());
-            rates.put("Grape, " + name, figures);
         });
     }
 
-    private void lucene(Path home, Report report, Map<String, double[]> rates) throws IOException {
+    private void lucene(Path home, Report report) throws IOException {
         say("Lucene, in a process of its own");
         List<String> arguments = new ArrayList<>(List.of(
                 set.name(),
@@ -201,7 +180,6 @@ public final class SystemBenchmark {
                                         + (int) figures.extra() + " segments, heap 2 GiB");
                         row(
                                 report,
-                                rates,
                                 "Lucene, ingestion, x1, one commit",
                                 figures.perSecond(),
                                 set.rows() / figures.perSecond());
@@ -217,7 +195,6 @@ public final class SystemBenchmark {
                             (double) figures.failed(),
                             figures.extra(),
                             settings.seconds());
-                    rates.put(name, new double[] {figures.perSecond()});
                 });
             }
         }

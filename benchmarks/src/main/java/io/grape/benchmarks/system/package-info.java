@@ -1,6 +1,6 @@
 /**
  * The whole system: points of a real set through three replicas, searches at each consistency, the same operations over Lucene in one
- * process without replication, and the tail of searches while other things go on.
+ * process without replication.
  *
  * <p>One thread conducts; Lucene runs in a process of its own, {@code LuceneMain}.
  */

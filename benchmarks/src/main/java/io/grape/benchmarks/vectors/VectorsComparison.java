@@ -66,7 +66,6 @@ public final class VectorsComparison {
         int rounds = quick ? 2 : ROUNDS;
         List<DriverProcess> drivers = new ArrayList<>();
         Map<Contender, Curve> curves = new LinkedHashMap<>();
-        Jitter jitter = new Jitter();
         Map<Contender, Double> resident = new LinkedHashMap<>();
         try {
             for (Contender contender : contenders) {
@@ -76,10 +75,8 @@ public final class VectorsComparison {
                 }
             }
             int[] last = warmUp(drivers, beams, truth);
-            jitter.warmUp();
             for (int round = 0; round < rounds; round++) {
                 for (int place = 0; place < beams.length; place++) {
-                    jitter.sample();
                     for (int i = 0; i < drivers.size(); i++) {
                         if (place <= last[i]) {
                             DriverProcess driver = drivers.get(i);
@@ -102,7 +99,7 @@ public final class VectorsComparison {
         for (Contender contender : curves.keySet()) {
             built.put(contender, BuiltIndex.read(contender, set));
         }
-        return new VectorsResult(set, curves, built, resident, jitter.describe());
+        return new VectorsResult(set, curves, built, resident);
     }
 
     private static Curve curve(Map<Contender, Curve> curves, DriverProcess driver) {

@@ -4,7 +4,6 @@ import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.BarChart;
 import io.grape.benchmarks.report.chart.LineChart;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import java.io.IOException;
@@ -19,8 +18,7 @@ public record VectorsResult(
         VectorSet set,
         Map<Contender, Curve> curves,
         Map<Contender, BuiltIndex> built,
-        Map<Contender, Double> residentBytes,
-        String jitter) {
+        Map<Contender, Double> residentBytes) {
     /** Recalls at which contenders are compared. */
     static final double[] RECALLS = {0.90, 0.95, 0.99};
 
@@ -86,8 +84,7 @@ public record VectorsResult(
                 Axis.logarithmic("p99, microseconds"),
                 lines(Curve.Point::p99Us)));
         return report.fact("to the best peer", "queries per CPU second, divided by those of the best peer")
-                .fact("steady p99", "of each query's median round: without what the machine did to single queries")
-                .fact("the machine alone, a loop that is always the same", jitter);
+                .fact("steady p99", "of each query's median round: without what the machine did to single queries");
     }
 
     /** One line a contender, from the recall at which pictures begin. */
@@ -124,17 +121,6 @@ public record VectorsResult(
                                 new Column("to the raw vectors", 2),
                                 Column.lower("resident MB", 0)))
                 .fact("raw vectors", String.format(Locale.ROOT, "%.1f MB", set.rawBytes() / MB));
-        List<String> names = built.keySet().stream().map(Contender::label).toList();
-        report.chart(new BarChart(
-                set.name() + ": build",
-                Axis.linear("seconds"),
-                names,
-                List.of(bars("by the clock", BuiltIndex::wallSeconds), bars("processor", BuiltIndex::cpuSeconds))));
-        report.chart(new BarChart(
-                set.name() + ": files, as multiples of the raw vectors",
-                Axis.linear("times the raw vectors"),
-                names,
-                List.of(bars("files", index -> index.bytes() / set.rawBytes()))));
         built.forEach((contender, index) -> report.row(
                 contender.label(),
                 contender.threads(),
@@ -145,14 +131,6 @@ public record VectorsResult(
                 index.bytes() / set.rawBytes(),
                 residentBytes.getOrDefault(contender, Double.NaN) / MB));
         return report;
-    }
-
-    private BarChart.Series bars(String name, ToDoubleFunction<BuiltIndex> figure) {
-        return new BarChart.Series(
-                name,
-                built.values().stream()
-                        .map(index -> new BarChart.Bar(figure.applyAsDouble(index)))
-                        .toList());
     }
 
     private Report allBeams() throws IOException {

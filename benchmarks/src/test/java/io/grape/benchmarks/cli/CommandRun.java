@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
 
 /**
  * A command that has run in a process of its own.
@@ -65,7 +64,7 @@ record CommandRun(int exitCode, String printed, Path out) {
         return this;
     }
 
-    /** Each report is a table, a picture and figures that can be compared, and no request has failed. */
+    /** Each report is a table and figures that can be compared, and no request has failed. */
     CommandRun assertReported() throws Exception {
         List<Path> reports = reports();
         assertThat(reports)
@@ -77,8 +76,6 @@ record CommandRun(int exitCode, String printed, Path out) {
             assertThatNoException()
                     .as("compare finds figures in %s", report)
                     .isThrownBy(() -> Comparison.of(report, report));
-            assertThat(barsIn(Path.of(report.toString().replace(".json", ".svg"))))
-                    .isPositive();
         }
         return this;
     }
@@ -105,14 +102,5 @@ record CommandRun(int exitCode, String printed, Path out) {
                     .filter(file -> !file.endsWith("all.json") && !file.endsWith("micro-jmh.json"))
                     .toList();
         }
-    }
-
-    /** Each bar has a title. */
-    private static int barsIn(Path picture) throws Exception {
-        return DocumentBuilderFactory.newInstance()
-                .newDocumentBuilder()
-                .parse(picture.toFile())
-                .getElementsByTagName("title")
-                .getLength();
     }
 }

@@ -30,7 +30,7 @@ class EveryBenchmarkScenario {
 
     @ParameterizedTest
     @MethodSource("names")
-    void endsWithATableAPictureAndFiguresThatCanBeCompared(String name) throws Exception {
+    void endsWithATableAndFiguresThatCanBeCompared(String name) throws Exception {
         String others = names().filter(each -> !each.equals(name)).collect(Collectors.joining(","));
 
         List<String> arguments = List.of("bench", "all", "--quick", "--without", others, "--out", out.toString());

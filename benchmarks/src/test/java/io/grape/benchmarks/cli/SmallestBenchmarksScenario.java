@@ -50,21 +50,18 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void everyLevelOfConsistencyAndLuceneFindTheNeighbours() throws Exception {
-        CommandRun run = bench("system --set random-8 --rows 256 --seconds 0.05 --rate 100 --dir DIR --work WORK");
+        CommandRun run = bench("system --set random-8 --rows 256 --seconds 0.05 --dir DIR --work WORK");
 
         for (String row : List.of("Grape, linearizable", "Grape, at least", "Grape, local", "Lucene, one process")) {
             assertThat(run.figure(row, "recall@10")).as(row).isGreaterThan(0.8);
         }
-        assertThat(run.figure("idle", "points written")).isZero();
-        assertThat(run.figure("node recovery", "points written")).isPositive();
     }
 
     @SideBySide
     void oursAndThePeersCommitEntriesInEveryKindOfCell() throws Exception {
-        CommandRun run = bench("replication --peers aeron-cluster,bare-store --policies force --sizes 512 --rates 100"
-                + " --windows 4 --shares 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --more-warm-up 0 --dir DIR");
+        CommandRun run = bench("replication --peers aeron-cluster --policies force --sizes 512 --rates 100"
+                + " --windows 4 --load-percent 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
 
-        assertThat(run.figure("512 B, window 4", "entries/s, of the peer's")).isNotNegative();
         for (String row : List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster")) {
             assertThat(run.figure(row, "p50 us")).as(row).isPositive();
             assertThat(run.figure(row, "processor us an entry")).as(row).isPositive();
@@ -79,14 +76,6 @@ class SmallestBenchmarksScenario {
     }
 
     @SideBySide
-    void groupsForceTheirWrites() throws Exception {
-        CommandRun run = bench("groups --groups 2 --points 100 --seconds 0.3 --rate 50 --rate-seconds 0.3"
-                + " --rest-seconds 0 --idle-seconds 0.1 --dir DIR");
-
-        assertThat(run.figure("2 groups", "forces/s of a node")).isPositive();
-    }
-
-    @SideBySide
     void theLoadOfEachReplicaIsCounted() throws Exception {
         CommandRun run = bench("balance --nodes 3 --seconds 0.2 --dir DIR");
 
@@ -94,10 +83,10 @@ class SmallestBenchmarksScenario {
     }
 
     @SideBySide
-    void ingestionStandsBesideTheJournal() throws Exception {
+    void ingestMeasuresOneNodeAndThree() throws Exception {
         CommandRun run = bench("ingest --points 1000 --dimension 8 --rounds 1 --dir DIR");
 
-        for (String row : List.of("journal", "one node", "3 journals", "3 nodes")) {
+        for (String row : List.of("one node", "3 nodes")) {
             assertThat(run.figure(row, "points/s")).as(row).isPositive();
         }
     }
@@ -129,21 +118,12 @@ class SmallestBenchmarksScenario {
     }
 
     @SideBySide
-    void indexesAreBuiltAndSearchedAndGetAPage() throws Exception {
+    void indexesAreBuiltAndSearched() throws Exception {
         CommandRun run = bench(
                 WITH_BOTH_COMPILERS,
-                "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK --page DIR");
+                "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK");
 
         assertThat(run.printed()).containsIgnoringCase("| lucene").containsIgnoringCase("| jvector");
-        assertThat(out.resolve("DIR")).isDirectoryContaining("glob:**.md");
-    }
-
-    @SideBySide
-    void theJournalStandsBesideARawLoopAndTheArchive() throws Exception {
-        CommandRun run = bench("journal --quick --batch-kib 4 --groups 1 --dir DIR");
-
-        assertThat(run.figure("raw", "of raw")).isOne();
-        assertThat(run.figure("Aeron Archive", "p50 us")).isPositive();
     }
 
     @SideBySide
@@ -156,13 +136,13 @@ class SmallestBenchmarksScenario {
     @SideBySide
     void allRunsWhatIsNotLeftOut() throws Exception {
         List<String> others = AllCommand.runs(true).keySet().stream()
-                .filter(name -> !name.equals("recovery"))
+                .filter(name -> !name.equals("ingest"))
                 .toList();
 
         CommandRun run = bench("all --quick --dir DIR --without " + String.join(",", others));
 
         assertThat(run.printed()).containsOnlyOnce("# bench ");
-        assertThat(run.figure("recovery", "failed")).isZero();
+        assertThat(run.figure("ingest", "failed")).isZero();
     }
 
     @SideBySide

@@ -119,20 +119,6 @@ class AllocationGateTest {
     }
 
     @Test
-    void hopsBetweenThreadsAllocateNothing() {
-        for (String way : new String[] {"disruptor", "aeron-ipc", "aeron-udp"}) {
-            HopBenchmark hop = new HopBenchmark();
-            hop.way = way;
-            hop.connect();
-            try {
-                assertAllocates(hop::thereAndBack, 10_000, ALLOWED_BYTES);
-            } finally {
-                hop.close();
-            }
-        }
-    }
-
-    @Test
     void theGateSeesAnAllocation() {
         assertThat(bytesPerOperation(() -> {
                     kept = new byte[(int) (sink & 15) + 16];

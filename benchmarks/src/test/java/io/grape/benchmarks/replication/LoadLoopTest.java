@@ -161,7 +161,7 @@ class LoadLoopTest {
                 new Offer(Offer.Kind.RATE, 1000),
                 cell.perSecond(),
                 cell.failed(),
-                new CellLine.Conditions(1.5, new ProcessorTime(0.9, 0.1), 30),
+                new CellLine.Conditions(1.5, 0.9),
                 cell.latencyNs());
 
         assertThat(CellLine.parse(line.print())).contains(line);
@@ -172,14 +172,14 @@ class LoadLoopTest {
     @Test
     void aShareIsOfTheBestWindowOfItsOwnSize() {
         Load load = new Load(
-                List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, new WarmUp(0, 0), "yield", 1408);
+                List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield", 1408);
         List<CellLine> cells = new ArrayList<>();
 
         ClientMain.run(
                 load,
                 loop,
                 new Echo(0),
-                () -> new ProcessorTime(0, 0),
+                () -> 0,
                 line -> CellLine.parse(line).ifPresent(cells::add));
 
         assertThat(cells).hasSize(6);
@@ -192,7 +192,7 @@ class LoadLoopTest {
     @Test
     void aLoadComesThroughItsArguments() {
         Load load =
-                new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, new WarmUp(1, 2), "yield", 1408);
+                new Load(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield", 1408);
 
         assertThat(Load.of(load.arguments())).isEqualTo(load);
         assertThat(load.totalSeconds()).isEqualTo(4);

@@ -72,21 +72,6 @@ class ReportTest {
     }
 
     @Test
-    void theTableIsDrawnWithTheRangeOfItsRoundsAndWithoutWhatItDoesNotHave() {
-        report.rounds(
-                "ours",
-                List.of(new double[] {10, Double.NaN}, new double[] {40, Double.NaN}, new double[] {20, Double.NaN}));
-        report.row("below <zero>", -3, Double.NaN);
-        report.row("absent", Double.NaN, Double.NaN);
-
-        assertThat(report.tableChart().svg())
-                .containsPattern("width=\"145.0\".*ours: 20")
-                .containsPattern("x1=\"472.5\".* x2=\"690.0\"")
-                .containsPattern("width=\"0.0\".*below &lt;zero&gt;: -3")
-                .doesNotContain("absent", "p99 us", "NaN");
-    }
-
-    @Test
     void aRowWithAnotherNumberOfFiguresIsRefused() {
         assertThatThrownBy(() -> report.row("short", 1)).hasMessageContaining("1 figures for 2 columns");
     }

@@ -103,11 +103,6 @@ final class Canvas {
                 x, low, x, high, colour(series));
     }
 
-    /** Draws a range over a bar of the series' own colour. */
-    void inkedWhisker(double x, double low, double high) {
-        line("axis", x, low, x, high);
-    }
-
     void path(int series, String places) {
         svg.format(
                 "<polyline fill=\"none\" stroke=\"%s\" stroke-width=\"2\" stroke-linejoin=\"round\" points=\"%s\"/>\n",
@@ -118,12 +113,6 @@ final class Canvas {
         svg.format(
                 "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"><title>%s</title></circle>\n",
                 x, y, colour(series), escaped(hint));
-    }
-
-    void bar(int series, double x, double width, double top, double bottom, String hint) {
-        svg.format(
-                "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"><title>%s</title></rect>\n",
-                x, top, width, bottom - top, colour(series), escaped(hint));
     }
 
     void text(String anchor, double x, double y, String text) {

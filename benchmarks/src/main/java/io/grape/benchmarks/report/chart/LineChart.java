@@ -1,5 +1,8 @@
 package io.grape.benchmarks.report.chart;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
@@ -12,7 +15,7 @@ import java.util.stream.DoubleStream;
  * @param y      the vertical axis
  * @param series the lines; the first eight have colours of their own
  */
-public record LineChart(String title, Axis x, Axis y, List<Series> series) implements Chart {
+public record LineChart(String title, Axis x, Axis y, List<Series> series) {
     /**
      * One line.
      *
@@ -46,7 +49,7 @@ public record LineChart(String title, Axis x, Axis y, List<Series> series) imple
         series = List.copyOf(series);
     }
 
-    @Override
+    /** Returns the chart as an SVG document. */
     public String svg() {
         Canvas canvas = new Canvas(title, series.stream().map(Series::name).toList());
         List<Point> all =
@@ -84,5 +87,11 @@ public record LineChart(String title, Axis x, Axis y, List<Series> series) imple
                     vertical.at(point.y()),
                     line.name() + ": " + Scale.text(point.x()) + ", " + Scale.text(point.y()));
         }
+    }
+
+    /** Writes the chart to an SVG file, creating its directory if necessary. */
+    public void write(Path file) throws IOException {
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        Files.writeString(file, svg());
     }
 }

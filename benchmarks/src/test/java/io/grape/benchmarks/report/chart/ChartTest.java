@@ -1,9 +1,7 @@
 package io.grape.benchmarks.report.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.benchmarks.report.chart.BarChart.Bar;
 import io.grape.benchmarks.report.chart.LineChart.Point;
 import io.grape.benchmarks.report.chart.LineChart.Series;
 import java.io.IOException;
@@ -43,15 +41,6 @@ class ChartTest {
                             new Point(Axis.percentile(99), 400),
                             new Point(Axis.percentile(99.99), 9_000)))));
 
-    private static final BarChart BARS = new BarChart(
-            "Throughput",
-            Axis.linear("entries/s"),
-            List.of("64 B", "1 KiB"),
-            List.of(
-                    new BarChart.Series(
-                            "a \"quoted\" one", List.of(new Bar(120_000, 110_000, 131_000), new Bar(90_000))),
-                    new BarChart.Series("b", List.of(new Bar(61_000), new Bar(Double.NaN)))));
-
     @Test
     void recallBesideSpeedLooksAsItDid() throws IOException {
         compare(RECALL, "recall.svg");
@@ -63,27 +52,14 @@ class ChartTest {
     }
 
     @Test
-    void barsLookAsTheyDid() throws IOException {
-        compare(BARS, "bars.svg");
-    }
-
-    @Test
     void everyPictureIsWellFormedAndHasBothColourSchemes() throws Exception {
-        for (Chart chart :
-                List.of(RECALL, LATENCY, BARS, new LineChart("none", Axis.linear("x"), Axis.linear("y"), List.of()))) {
+        for (LineChart chart :
+                List.of(RECALL, LATENCY, new LineChart("none", Axis.linear("x"), Axis.linear("y"), List.of()))) {
             DocumentBuilderFactory.newInstance()
                     .newDocumentBuilder()
                     .parse(new InputSource(new StringReader(chart.svg())));
             assertThat(chart.svg()).contains("prefers-color-scheme: dark").doesNotContain("NaN", "Infinity");
         }
-    }
-
-    @Test
-    void aSeriesWithoutABarForEachCategoryIsRefused() {
-        List<BarChart.Series> series = List.of(new BarChart.Series("short", List.of(new Bar(1))));
-
-        assertThatThrownBy(() -> new BarChart("t", Axis.linear("y"), List.of("a", "b"), series))
-                .hasMessageContaining("1 bars for 2 categories");
     }
 
     @ParameterizedTest
@@ -92,7 +68,7 @@ class ChartTest {
         assertThat(Scale.text(figure)).isEqualTo(text);
     }
 
-    private static void compare(Chart chart, String name) throws IOException {
+    private static void compare(LineChart chart, String name) throws IOException {
         if (Boolean.getBoolean("grape.golden.write")) {
             chart.write(GOLDEN.resolve(name));
         }
