@@ -40,7 +40,6 @@ public final class BalanceBenchmark {
     /** What {@link #counters} returns, a second. */
     private static final List<String> FIGURES = List.of("requests/s", "journal KiB/s", "% of a core");
 
-    private static final int PROCESSOR = 2;
 
     private final BenchCluster cluster;
     private final GrapeClient client;

@@ -99,15 +99,15 @@ final class AllCommand implements Callable<Integer> {
         Map<String, List<String>> runs = new LinkedHashMap<>();
         for (String name : List.of(
                 "balance",
-                "arrivals",
+                "search-under-ingest",
                 "ingest",
                 "replication",
-                "install",
+                "snapshot-install",
                 "failover",
-                "growth",
+                "scale-out",
                 "system",
                 "stores",
-                "longhaul",
+                "memory",
                 "soak")) {
             runs.put(name, List.of(name));
         }

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.arrival.ArrivalBenchmark;
+import io.grape.benchmarks.searchunderingest.ArrivalBenchmark;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.benchmarks.vectors.data.VectorSets;
 import java.io.IOException;
@@ -10,9 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench arrivals}: what points that arrive cost those who search. */
+/** {@code grape bench search-under-ingest}: what points that arrive cost those who search. */
 @Command(
-        name = "arrivals",
+        name = "search-under-ingest",
         mixinStandardHelpOptions = true,
         description = "Latency of searches while points arrive and are linked, in one process without replication.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -62,7 +62,7 @@ final class ArrivalsCommand implements Callable<Integer> {
         ArrivalBenchmark.Settings settings = bench.isQuick()
                 ? new ArrivalBenchmark.Settings(5_000, 500, beam, 2, 1)
                 : new ArrivalBenchmark.Settings(rate, searches, beam, seconds, rounds);
-        bench.finish(ArrivalBenchmark.run(prepared, work.resolve("arrivals"), settings, bench.writer()), "arrivals");
+        bench.finish(ArrivalBenchmark.run(prepared, work.resolve("search-under-ingest"), settings, bench.writer()), "search-under-ingest");
         return 0;
     }
 }

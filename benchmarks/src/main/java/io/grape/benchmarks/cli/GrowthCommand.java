@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.growth.GrowthBenchmark;
+import io.grape.benchmarks.scaleout.GrowthBenchmark;
 import io.grape.benchmarks.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,9 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench growth}: three nodes become five and three again while they are used. */
+/** {@code grape bench scale-out}: three nodes become five and three again while they are used. */
 @Command(
-        name = "growth",
+        name = "scale-out",
         mixinStandardHelpOptions = true,
         description =
                 "Three node processes become five and three again, and one is killed in the middle of either: what"
@@ -43,7 +43,7 @@ final class GrowthCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            defaultValue = "target/bench/growth",
+            defaultValue = "target/bench/scale-out",
             description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
     private Path directory;
 
@@ -53,8 +53,8 @@ final class GrowthCommand implements Callable<Integer> {
                 ? new GrowthBenchmark.Settings(2_000, 64, 50, 50, 4)
                 : new GrowthBenchmark.Settings(points, shards, searches, writes, seconds);
         List<Report> reports = GrowthBenchmark.run(directory, settings, bench.writer());
-        bench.finish(reports.get(0), "growth");
-        bench.finish(reports.get(1), "growth-moved");
+        bench.finish(reports.get(0), "scale-out");
+        bench.finish(reports.get(1), "scale-out-moved");
         return 0;
     }
 }

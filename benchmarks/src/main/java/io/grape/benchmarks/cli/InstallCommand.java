@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.install.InstallBenchmark;
+import io.grape.benchmarks.snapshotinstall.InstallBenchmark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -8,9 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench install}: what a snapshot on its way to a follower costs those who write. */
+/** {@code grape bench snapshot-install}: what a snapshot on its way to a follower costs those who write. */
 @Command(
-        name = "install",
+        name = "snapshot-install",
         mixinStandardHelpOptions = true,
         description = "Measures write latency and transfer rate while a follower installs a snapshot.")
 final class InstallCommand implements Callable<Integer> {
@@ -51,7 +51,7 @@ final class InstallCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            defaultValue = "target/bench/install",
+            defaultValue = "target/bench/snapshot-install",
             description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
     private Path directory;
 
@@ -60,7 +60,7 @@ final class InstallCommand implements Callable<Integer> {
         InstallBenchmark.Settings settings = bench.isQuick()
                 ? new InstallBenchmark.Settings(16, payloadBytes, restart, 100, 4, sendMibPerSecond)
                 : new InstallBenchmark.Settings(sizeMib, payloadBytes, restart, rate, seconds, sendMibPerSecond);
-        bench.finish(InstallBenchmark.run(directory, settings), "install");
+        bench.finish(InstallBenchmark.run(directory, settings), "snapshot-install");
         return 0;
     }
 }

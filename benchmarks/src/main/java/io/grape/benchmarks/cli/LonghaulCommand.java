@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.longhaul.LonghaulBenchmark;
+import io.grape.benchmarks.memory.LonghaulBenchmark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -8,9 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench longhaul}: allocation, collections and memory over minutes or hours. */
+/** {@code grape bench memory}: allocation, collections and memory over minutes or hours. */
 @Command(
-        name = "longhaul",
+        name = "memory",
         mixinStandardHelpOptions = true,
         description = "What nodes allocate, collect and hold while they do the same all the time, and when idle.")
 final class LonghaulCommand implements Callable<Integer> {
@@ -51,7 +51,7 @@ final class LonghaulCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            defaultValue = "target/bench/longhaul",
+            defaultValue = "target/bench/memory",
             description = "On the disk to measure (default: ${DEFAULT-VALUE}); data that is made there is removed.")
     private Path directory;
 
@@ -61,7 +61,7 @@ final class LonghaulCommand implements Callable<Integer> {
                 ? new LonghaulBenchmark.Settings(0.3, 0.1, 50, 10, 500, 5, profile)
                 : new LonghaulBenchmark.Settings(
                         minutes, warmUpMinutes, writes, searches, points, idleSeconds, profile);
-        bench.finish(LonghaulBenchmark.run(directory, settings, bench.writer()), "longhaul");
+        bench.finish(LonghaulBenchmark.run(directory, settings, bench.writer()), "memory");
         return 0;
     }
 }

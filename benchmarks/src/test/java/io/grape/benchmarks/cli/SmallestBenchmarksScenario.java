@@ -32,7 +32,7 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void aClusterThatGrowsAndShrinksMovesShardsAndLosesNothing() throws Exception {
-        CommandRun run = bench("growth --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
+        CommandRun run = bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
 
         assertThat(run.figure("shards are spread", "shards sealed")).isPositive();
         assertThat(run.printed()).containsPattern("absent in the end\\W+0 of [1-9]");
@@ -70,7 +70,7 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void aFollowerThatStoodStillTakesASnapshot() throws Exception {
-        CommandRun run = bench("install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
+        CommandRun run = bench("snapshot-install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
 
         assertThat(run.printed()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
     }
@@ -100,7 +100,7 @@ class SmallestBenchmarksScenario {
 
     @SideBySide
     void theLongHaulSeesWhatNodesAllocate() throws Exception {
-        CommandRun run = bench("longhaul --minutes 0.02 --warm-up 0.005 --points 100 --writes 50 --searches 10"
+        CommandRun run = bench("memory --minutes 0.02 --warm-up 0.005 --points 100 --writes 50 --searches 10"
                 + " --idle-seconds 0.1 --dir DIR");
 
         assertThat(run.figure("node 3", "allocated KiB/s")).isPositive();

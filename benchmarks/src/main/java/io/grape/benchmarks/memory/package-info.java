@@ -3,6 +3,6 @@
  * another searches.
  */
 @NullMarked
-package io.grape.benchmarks.longhaul;
+package io.grape.benchmarks.memory;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.growth;
+package io.grape.benchmarks.scaleout;
 
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;

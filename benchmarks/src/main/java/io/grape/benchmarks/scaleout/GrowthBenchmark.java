@@ -1,10 +1,10 @@
-package io.grape.benchmarks.growth;
+package io.grape.benchmarks.scaleout;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Wanted;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.growth.Foreground.Seen;
+import io.grape.benchmarks.scaleout.Foreground.Seen;
 import io.grape.benchmarks.report.Machine;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;

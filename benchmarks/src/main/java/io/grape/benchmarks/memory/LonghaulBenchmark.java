@@ -1,4 +1,4 @@
-package io.grape.benchmarks.longhaul;
+package io.grape.benchmarks.memory;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Wanted;

@@ -4,6 +4,6 @@
  * <p>One thread conducts; what goes on beside it has threads and clients of its own.
  */
 @NullMarked
-package io.grape.benchmarks.growth;
+package io.grape.benchmarks.scaleout;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.longhaul;
+package io.grape.benchmarks.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

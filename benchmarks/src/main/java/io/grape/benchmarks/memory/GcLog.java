@@ -1,4 +1,4 @@
-package io.grape.benchmarks.longhaul;
+package io.grape.benchmarks.memory;
 
 import java.io.IOException;
 import java.nio.file.Files;

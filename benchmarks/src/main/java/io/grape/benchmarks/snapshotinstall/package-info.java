@@ -3,6 +3,6 @@
  * entries are gone from the others' logs.
  */
 @NullMarked
-package io.grape.benchmarks.install;
+package io.grape.benchmarks.snapshotinstall;
 
 import org.jspecify.annotations.NullMarked;

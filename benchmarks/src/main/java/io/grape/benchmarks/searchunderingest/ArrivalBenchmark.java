@@ -1,4 +1,4 @@
-package io.grape.benchmarks.arrival;
+package io.grape.benchmarks.searchunderingest;
 
 import io.grape.benchmarks.cluster.Background;
 import io.grape.benchmarks.cluster.Directories;

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.arrival;
+package io.grape.benchmarks.searchunderingest;
 
 import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.vectors.Searcher;

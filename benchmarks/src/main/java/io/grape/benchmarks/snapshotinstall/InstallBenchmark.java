@@ -1,4 +1,4 @@
-package io.grape.benchmarks.install;
+package io.grape.benchmarks.snapshotinstall;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Wanted;

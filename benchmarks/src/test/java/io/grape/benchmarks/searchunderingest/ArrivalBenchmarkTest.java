@@ -1,4 +1,4 @@
-package io.grape.benchmarks.arrival;
+package io.grape.benchmarks.searchunderingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
