@@ -1,8 +1,9 @@
 package io.grape.codecs;
 
 import io.grape.platform.HotPath;
-import java.util.Arrays;
+import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one block and its tail look like: the fixed part, then repeating groups, then variable data.
@@ -10,60 +11,31 @@ import org.agrona.DirectBuffer;
  * <p>A message is one such block; an element of a repeating group is another. Immutable; any thread.
  */
 final class BlockShape {
-    private static final EnumField[] NO_ENUMS = {};
-    private static final BlockShape[] NO_GROUPS = {};
+    /** A fixed-length field: its offset in the block and the schema version that added it. */
+    record Field(int offset, int sinceVersion) {}
 
     /** By schema version; the last one stands for all later versions. */
     private final int[] blockLengths;
 
+    private final Map<String, Field> fields;
     private final EnumField[] enums;
     private final BlockShape[] groups;
 
     /** By schema version, as the lengths are. */
     private final int[] dataCounts;
 
-    private BlockShape(int[] blockLengths, EnumField[] enums, BlockShape[] groups, int[] dataCounts) {
+    BlockShape(int[] blockLengths, Map<String, Field> fields, EnumField[] enums, BlockShape[] groups, int[] dataCounts) {
         this.blockLengths = blockLengths;
+        this.fields = fields;
         this.enums = enums;
         this.groups = groups;
         this.dataCounts = dataCounts;
     }
 
-    /** A block of so many bytes (of the oldest version that is still read), with nothing after it. */
-    static BlockShape block(int blockLength) {
-        return new BlockShape(new int[] {blockLength}, NO_ENUMS, NO_GROUPS, new int[] {0});
-    }
-
-    /** The same with a longer fixed part from a schema version on. Versions rise from call to call. */
-    BlockShape since(int version, int blockLength) {
-        return new BlockShape(with(blockLengths, version, blockLength), enums, groups, dataCounts);
-    }
-
-    private static int[] with(int[] byVersion, int version, int value) {
-        int[] longer = Arrays.copyOf(byVersion, version + 1);
-        Arrays.fill(longer, byVersion.length, version, byVersion[byVersion.length - 1]);
-        longer[version] = value;
-        return longer;
-    }
-
-    /** The same with enums in the fixed part. */
-    BlockShape enums(EnumField... fields) {
-        return new BlockShape(blockLengths, fields, groups, dataCounts);
-    }
-
-    /** The same with repeating groups after the fixed part, in wire order. */
-    BlockShape groups(BlockShape... elements) {
-        return new BlockShape(blockLengths, enums, elements, dataCounts);
-    }
-
-    /** The same with so many variable data fields at the end. */
-    BlockShape data(int count) {
-        return new BlockShape(blockLengths, enums, groups, new int[] {count});
-    }
-
-    /** The same with more variable data fields from a schema version on. Versions rise from call to call. */
-    BlockShape dataSince(int version, int count) {
-        return new BlockShape(blockLengths, enums, groups, with(dataCounts, version, count));
+    /** Returns the fixed-length field with the given schema name, or null if there is none. */
+    @Nullable
+    Field field(String name) {
+        return fields.get(name);
     }
 
     /** Returns the least bytes of the fixed part in a frame of a schema version. */
