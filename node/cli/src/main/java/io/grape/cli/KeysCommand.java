@@ -1,10 +1,10 @@
 package io.grape.cli;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
-import io.grape.server.security.Role;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.cluster.ClusterRecord;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
-import io.grape.server.security.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.grape.server.security;
 
+import io.grape.codecs.Role;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

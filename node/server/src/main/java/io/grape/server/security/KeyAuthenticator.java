@@ -1,5 +1,6 @@
 package io.grape.server.security;
 
+import io.grape.codecs.Role;
 import io.grape.codecs.GrapeException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

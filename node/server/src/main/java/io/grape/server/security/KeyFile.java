@@ -1,5 +1,6 @@
 package io.grape.server.security;
 
+import io.grape.codecs.Role;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.grape.server.security;
 
+import io.grape.codecs.Role;
+
 /**
  * Who a session belongs to.
  *

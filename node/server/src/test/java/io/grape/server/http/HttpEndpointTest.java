@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.server.TestPorts;
 import io.grape.server.metrics.ShardView;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.KeyFile;
-import io.grape.server.security.Role;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;

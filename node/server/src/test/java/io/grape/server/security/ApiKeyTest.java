@@ -3,6 +3,7 @@ package io.grape.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.Role;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.SearchDecoder;

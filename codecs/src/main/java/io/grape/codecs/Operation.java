@@ -1,0 +1,251 @@
+package io.grape.codecs;
+
+import io.grape.codecs.sbe.ChangeNodeDecoder;
+import io.grape.codecs.sbe.ChangePlacementDecoder;
+import io.grape.codecs.sbe.ChangesReplyDecoder;
+import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.CountDecoder;
+import io.grape.codecs.sbe.CountReplyDecoder;
+import io.grape.codecs.sbe.CreateCollectionDecoder;
+import io.grape.codecs.sbe.DeleteDecoder;
+import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.sbe.GetDecoder;
+import io.grape.codecs.sbe.GetReplyDecoder;
+import io.grape.codecs.sbe.ListCollectionsDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MoveShardDecoder;
+import io.grape.codecs.sbe.PlacementQueryDecoder;
+import io.grape.codecs.sbe.PlacementReplyDecoder;
+import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.RebalanceReplyDecoder;
+import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.RouteQueryDecoder;
+import io.grape.codecs.sbe.RouteReplyDecoder;
+import io.grape.codecs.sbe.ScrollDecoder;
+import io.grape.codecs.sbe.SearchBatchDecoder;
+import io.grape.codecs.sbe.SearchBatchReplyDecoder;
+import io.grape.codecs.sbe.SearchDecoder;
+import io.grape.codecs.sbe.SearchReplyDecoder;
+import io.grape.codecs.sbe.StatusDecoder;
+import io.grape.codecs.sbe.StatusReplyDecoder;
+import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.platform.HotPath;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The descriptor of each request type.
+ *
+ * <p>Authorization, routing, dispatch and metrics consult the descriptor instead of switching on template ids. The behaviour of
+ * an operation is in its handler on the server. See "Adding an operation" in {@code CONTRIBUTING.md}.
+ */
+@SuppressWarnings({"ImmutableEnumChecker", "EnumOrdinal"}) // The arrays are private, read-only lookup tables.
+public enum Operation {
+    /** Inserts or replaces points. */
+    UPSERT(UpsertDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.WRITE, Routing.BY_POINT, Merge.SUM, "upsert"),
+
+    /** Deletes points by id. */
+    DELETE(DeleteDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.WRITE, Routing.BY_POINT, Merge.SUM, "delete"),
+
+    /** Reads points by id. */
+    GET(GetDecoder.TEMPLATE_ID, GetReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.BY_POINT, Merge.REQUEST_ORDER, "get"),
+
+    /** Finds the nearest neighbours of one vector. */
+    SEARCH(SearchDecoder.TEMPLATE_ID, SearchReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.TOP_K, "search"),
+
+    /** Finds the nearest neighbours of several vectors. */
+    SEARCH_BATCH(SearchBatchDecoder.TEMPLATE_ID, SearchBatchReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.TOP_K_PER_QUERY),
+
+    /** Counts the points in a collection. */
+    COUNT(CountDecoder.TEMPLATE_ID, CountReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.SUM),
+
+    /** Reads one page of points. The client pages through one group at a time. */
+    SCROLL(ScrollDecoder.TEMPLATE_ID, GetReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.NONE),
+
+    /** Reads committed writes from a group's log. */
+    READ_CHANGES(ReadChangesDecoder.TEMPLATE_ID, ChangesReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.READ, Routing.DATA_GROUP, Merge.NONE),
+
+    /** Creates a collection. */
+    CREATE_COLLECTION(CreateCollectionDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE, "collection"),
+
+    /** Drops a collection and its points. */
+    DROP_COLLECTION(DropCollectionDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE, "collection"),
+
+    /** Renames a collection. */
+    RENAME_COLLECTION(RenameCollectionDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+
+    /** Lists the collections and their sizes. */
+    LIST_COLLECTIONS(ListCollectionsDecoder.TEMPLATE_ID, CollectionsReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_GROUPS, Merge.SUM_PER_COLLECTION),
+
+    /** Reports the state of one replica. */
+    STATUS(StatusDecoder.TEMPLATE_ID, StatusReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ANY_GROUP, Merge.NONE),
+
+    /** Returns the shard table and the group leaders. */
+    ROUTE_QUERY(RouteQueryDecoder.TEMPLATE_ID, RouteReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.METADATA, Merge.NONE),
+
+    /** Adds a node to the cluster or removes one. */
+    CHANGE_NODE(ChangeNodeDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+
+    /** Starts or aborts a shard migration. */
+    MOVE_SHARD(MoveShardDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+
+    /** Plans, controls or reports shard rebalancing. */
+    REBALANCE(RebalanceRequestDecoder.TEMPLATE_ID, RebalanceReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+
+    /** Moves a replica, or drains or replaces a node. */
+    CHANGE_PLACEMENT(ChangePlacementDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+
+    /** Reports which nodes hold each group. */
+    PLACEMENT_QUERY(PlacementQueryDecoder.TEMPLATE_ID, PlacementReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE);
+
+    /** How the server processes a request. */
+    public enum Kind {
+        /** Validated by the leader, appended to the Raft log and applied exactly once by every replica. */
+        WRITE,
+        /** Executed on the query thread at the requested consistency level, or on local state if the message has none. */
+        READ,
+        /** Handled on the ingress thread, which owns the Raft log and the cluster controllers. */
+        INLINE
+    }
+
+    /** Which groups receive a request. */
+    public enum Routing {
+        /** The owners of the listed points. The message's first repeating group has fixed-length entries that start with the id. */
+        BY_POINT,
+        /** Every group that owns shards. Together, the replies must cover each shard exactly once. */
+        ALL_SHARDS,
+        /** The metadata group and every data group. */
+        ALL_GROUPS,
+        /** One group chosen by the caller; by default the only data group. The node must be a member of it. */
+        DATA_GROUP,
+        /** One group chosen by the caller; by default the metadata group. */
+        ANY_GROUP,
+        /** The metadata group. */
+        METADATA;
+
+        /** Returns whether the shard table determines the groups. */
+        public boolean isSharded() {
+            return this == BY_POINT || this == ALL_SHARDS;
+        }
+    }
+
+    /** How the client combines the replies of several groups. */
+    public enum Merge {
+        /** Each reply is delivered unchanged. */
+        NONE,
+        /** Adds the counts. */
+        SUM,
+        /** Adds the data groups' point counts for each collection that the metadata group lists. */
+        SUM_PER_COLLECTION,
+        /** Returns the points in the order of the requested ids. */
+        REQUEST_ORDER,
+        /** Keeps the best {@code k} hits. */
+        TOP_K,
+        /** Keeps the best {@code k} hits of each query. */
+        TOP_K_PER_QUERY
+    }
+
+    /** Returned by {@link #offsetOf} if the request does not have the field. */
+    public static final int NO_FIELD = -1;
+
+    private static final @Nullable Operation[] BY_TEMPLATE = indexByTemplate();
+
+    private final int templateId;
+    private final int replyTemplateId;
+    private final Kind kind;
+    private final Role role;
+    private final Routing routing;
+    private final Merge merge;
+    private final @Nullable String metricLabel;
+    private final int[] fieldOffsets = new int[RequestField.values().length];
+    private final int[] fieldVersions = new int[RequestField.values().length];
+
+    Operation(int templateId, int replyTemplateId, Kind kind, Role role, Routing routing, Merge merge) {
+        this(templateId, replyTemplateId, kind, role, routing, merge, null);
+    }
+
+    Operation(int templateId, int replyTemplateId, Kind kind, Role role, Routing routing, Merge merge, @Nullable String metricLabel) {
+        this.templateId = templateId;
+        this.replyTemplateId = replyTemplateId;
+        this.kind = kind;
+        this.role = role;
+        this.routing = routing;
+        this.merge = merge;
+        this.metricLabel = metricLabel;
+        BlockShape layout = Objects.requireNonNull(FrameShapes.of(templateId));
+        for (RequestField field : RequestField.values()) {
+            // In a request to the metadata group, groupId is an argument rather than the destination.
+            boolean isArgument = field == RequestField.GROUP_ID && routing == Routing.METADATA;
+            BlockShape.Field found = isArgument ? null : layout.field(field.schemaName());
+            fieldOffsets[field.ordinal()] = found == null ? NO_FIELD : MessageHeaderDecoder.ENCODED_LENGTH + found.offset();
+            fieldVersions[field.ordinal()] = found == null ? Integer.MAX_VALUE : found.sinceVersion();
+        }
+    }
+
+    /** Returns the operation with the given request template id, or null if that message is not a request. */
+    @HotPath
+    public static @Nullable Operation of(int templateId) {
+        return templateId >= 0 && templateId < BY_TEMPLATE.length ? BY_TEMPLATE[templateId] : null;
+    }
+
+    /** Returns the SBE template id of the request. */
+    public int templateId() {
+        return templateId;
+    }
+
+    /** Returns the SBE template id of a successful reply. */
+    public int replyTemplateId() {
+        return replyTemplateId;
+    }
+
+    /** Returns how the server processes the request. */
+    public Kind kind() {
+        return kind;
+    }
+
+    /** Returns the least privileged role that may send the request. */
+    public Role role() {
+        return role;
+    }
+
+    /** Returns which groups receive the request. */
+    public Routing routing() {
+        return routing;
+    }
+
+    /** Returns how the client combines the replies of several groups. */
+    public Merge merge() {
+        return merge;
+    }
+
+    /** Returns the {@code kind} label in the request latency metric, or null if the operation is not timed. */
+    public @Nullable String metricLabel() {
+        return metricLabel;
+    }
+
+    /** Returns the offset of a field from the start of the message header, or {@link #NO_FIELD}. */
+    @HotPath
+    public int offsetOf(RequestField field) {
+        return fieldOffsets[field.ordinal()];
+    }
+
+    /** Returns whether a request encoded with the given schema version has the field. */
+    @HotPath
+    boolean has(RequestField field, int version) {
+        return version >= fieldVersions[field.ordinal()];
+    }
+
+    private static @Nullable Operation[] indexByTemplate() {
+        int maxTemplateId = 0;
+        for (Operation operation : values()) {
+            maxTemplateId = Math.max(maxTemplateId, operation.templateId);
+        }
+        @Nullable Operation[] byTemplate = new Operation[maxTemplateId + 1];
+        for (Operation operation : values()) {
+            byTemplate[operation.templateId] = operation;
+        }
+        return byTemplate;
+    }
+}

@@ -1,0 +1,190 @@
+package io.grape.codecs;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.PointIdDecoder;
+import io.grape.platform.HotPath;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.sbe.MessageDecoderFlyweight;
+
+/**
+ * A flyweight that reads the {@linkplain RequestField common fields} of any request.
+ *
+ * <p>The frame must have passed {@link FrameCheck}. As in the generated decoders, an absent field reads as its SBE null value.
+ * Does not allocate. Not thread-safe.
+ */
+public final class RequestView {
+    /** The {@link #groupId} of a request that leaves the choice of group to the server. */
+    public static final int NO_GROUP = Integer.MIN_VALUE;
+
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private Operation operation = Operation.STATUS;
+    private DirectBuffer buffer = new UnsafeBuffer(0, 0);
+    private int offset;
+    private int length;
+    private int version;
+    private int blockLength;
+
+    /** Points this view at a frame. Returns false, leaving the view unchanged, if the frame is not a request. */
+    @HotPath
+    public boolean tryWrap(DirectBuffer buffer, int offset, int length) {
+        Operation found = Operation.of(header.wrap(buffer, offset).templateId());
+        if (found == null) {
+            return false;
+        }
+        this.operation = found;
+        this.buffer = buffer;
+        this.offset = offset;
+        this.length = length;
+        this.version = header.version();
+        this.blockLength = header.blockLength();
+        return true;
+    }
+
+    /** Points the operation's generated decoder at the start of this request and returns it. */
+    @HotPath
+    public <D extends MessageDecoderFlyweight> D decode(D decoder) {
+        assert decoder.sbeTemplateId() == operation.templateId() : "Wrong decoder for " + operation;
+        decoder.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, blockLength, version);
+        return decoder;
+    }
+
+    /** Returns the request's descriptor. */
+    public Operation operation() {
+        return operation;
+    }
+
+    /** Returns the buffer that holds the frame. */
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    /** Returns the offset of the message header. */
+    public int offset() {
+        return offset;
+    }
+
+    /** Returns the length of the frame, including the message header. */
+    public int length() {
+        return length;
+    }
+
+    /** Returns whether this request has the field. */
+    @HotPath
+    public boolean has(RequestField field) {
+        return operation.has(field, version);
+    }
+
+    /** Returns the session that sent the request. */
+    @HotPath
+    public long sessionId() {
+        return getLong(RequestField.SESSION_ID);
+    }
+
+    /** Returns the id that matches the reply to the request. */
+    @HotPath
+    public long correlationId() {
+        return getLong(RequestField.CORRELATION_ID);
+    }
+
+    /** Returns the client whose writes are deduplicated. */
+    @HotPath
+    public long clientId() {
+        return getLong(RequestField.CLIENT_ID);
+    }
+
+    /** Returns the write's sequence number. */
+    @HotPath
+    public long sequence() {
+        return getLong(RequestField.SEQUENCE);
+    }
+
+    /** Returns the sequence number up to which the client has received all replies. */
+    @HotPath
+    public long acknowledgedThrough() {
+        return getLong(RequestField.ACKNOWLEDGED_THROUGH);
+    }
+
+    /** Returns a log index that was committed before the write was first sent. */
+    @HotPath
+    public long knownIndex() {
+        return getLong(RequestField.KNOWN_INDEX);
+    }
+
+    /** Returns the epoch of the shard table that routed the write. */
+    @HotPath
+    public long tableEpoch() {
+        return getLong(RequestField.TABLE_EPOCH);
+    }
+
+    /** Returns the log index that an at-least read waits for. */
+    @HotPath
+    public long minPosition() {
+        return getLong(RequestField.MIN_POSITION);
+    }
+
+    /** Returns the destination group. */
+    @HotPath
+    public int groupId() {
+        return getInt(RequestField.GROUP_ID);
+    }
+
+    /** Returns the target collection. */
+    @HotPath
+    public int collectionId() {
+        return getInt(RequestField.COLLECTION_ID);
+    }
+
+    /** Returns the read's consistency level. */
+    @HotPath
+    public Consistency consistency() {
+        return has(RequestField.CONSISTENCY)
+                ? Consistency.get((short) (buffer.getByte(offset + operation.offsetOf(RequestField.CONSISTENCY)) & 0xFF))
+                : Consistency.NULL_VAL;
+    }
+
+    /** Returns the number of points in a request that is routed {@linkplain Operation.Routing#BY_POINT by point}. */
+    @HotPath
+    public int pointCount() {
+        return buffer.getChar(pointsOffset() + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), LITTLE_ENDIAN);
+    }
+
+    /** Returns the upper 64 bits of a point's id. */
+    @HotPath
+    public long idMost(int point) {
+        return buffer.getLong(pointOffset(point) + PointIdDecoder.mostEncodingOffset(), LITTLE_ENDIAN);
+    }
+
+    /** Returns the lower 64 bits of a point's id. */
+    @HotPath
+    public long idLeast(int point) {
+        return buffer.getLong(pointOffset(point) + PointIdDecoder.leastEncodingOffset(), LITTLE_ENDIAN);
+    }
+
+    @HotPath
+    private int pointsOffset() {
+        assert operation.routing() == Operation.Routing.BY_POINT : operation + " does not list points";
+        return offset + MessageHeaderDecoder.ENCODED_LENGTH + blockLength;
+    }
+
+    @HotPath
+    private int pointOffset(int point) {
+        int points = pointsOffset();
+        int entryLength = buffer.getChar(points + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), LITTLE_ENDIAN);
+        return points + GroupSizeEncodingDecoder.ENCODED_LENGTH + point * entryLength;
+    }
+
+    @HotPath
+    private long getLong(RequestField field) {
+        return has(field) ? buffer.getLong(offset + operation.offsetOf(field), LITTLE_ENDIAN) : Long.MIN_VALUE;
+    }
+
+    @HotPath
+    private int getInt(RequestField field) {
+        return has(field) ? buffer.getInt(offset + operation.offsetOf(field), LITTLE_ENDIAN) : Integer.MIN_VALUE;
+    }
+}
