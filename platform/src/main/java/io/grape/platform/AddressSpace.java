@@ -8,7 +8,7 @@ import java.lang.foreign.ValueLayout;
  *
  * <p>For loops that read a little from many places. A segment of its own for each place costs more instructions (which file, its
  * bounds, whether it is still mapped) than reading there does. Nothing is checked here: whoever uses it has an address within
- * a {@link MappedFile} from {@link MappedFile#address}, and is pinned, so that the file stays mapped.
+ * a mapped file, and is pinned, so that the file stays mapped.
  */
 public final class AddressSpace {
     /** Every address, from zero. */

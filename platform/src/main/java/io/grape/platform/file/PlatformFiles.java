@@ -9,8 +9,6 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.BufferUtil;
@@ -24,19 +22,7 @@ import org.agrona.BufferUtil;
 public final class PlatformFiles implements FileOps {
     @Override
     public void createDirectories(Path directory) throws IOException {
-        Deque<Path> missing = new ArrayDeque<>();
-        Path at = directory.toAbsolutePath();
-        while (at != null && !Files.isDirectory(at)) {
-            missing.push(at);
-            at = at.getParent();
-        }
-        Files.createDirectories(directory);
-        for (Path made : missing) {
-            Path parent = made.getParent();
-            if (parent != null) {
-                forceDirectory(parent);
-            }
-        }
+        DurableFile.makeDirectories(directory);
     }
 
     @Override
@@ -69,9 +55,7 @@ public final class PlatformFiles implements FileOps {
 
     @Override
     public void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.forceDirectory(directory);
     }
 
     @Override

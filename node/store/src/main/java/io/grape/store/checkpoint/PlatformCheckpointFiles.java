@@ -81,9 +81,7 @@ final class PlatformCheckpointFiles implements CheckpointFiles {
 
     @Override
     public void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.forceDirectory(directory);
     }
 
     @Override
