@@ -18,9 +18,42 @@
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
     </dependencies>
     <build>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-enforcer-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>embeddable</id>
+                        <goals><goal>enforce</goal></goals>
+                        <configuration>
+                            <rules>
+                                <bannedDependencies>
+                                    <message>Applications embed grape-runtime. Command-line libraries, file readers and logging backends belong in grape-cli.</message>
+                                    <excludes>
+                                        <exclude>io.grape:grape-cli</exclude>
+                                        <exclude>info.picocli</exclude>
+                                        <exclude>de.siegmar:fastcsv</exclude>
+                                        <exclude>dev.hardwood</exclude>
+                                        <exclude>io.jhdf</exclude>
+                                        <exclude>org.xerial.snappy</exclude>
+                                        <exclude>ch.qos.logback</exclude>
+                                        <exclude>org.apache.logging.log4j</exclude>
+                                        <exclude>org.slf4j</exclude>
+                                    </excludes>
+                                    <includes>
+                                        <include>org.slf4j:slf4j-api</include>
+                                        <include>*:*:*:*:test</include>
+                                    </includes>
+                                </bannedDependencies>
+                            </rules>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <!-- Shares test fixtures with the modules that depend on this one. -->
                 <groupId>org.apache.maven.plugins</groupId>

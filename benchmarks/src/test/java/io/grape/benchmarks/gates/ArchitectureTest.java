@@ -76,7 +76,7 @@ class ArchitectureTest {
         for (String module : REPOSITORY.modules()) {
             Path folder = REPOSITORY.classes(module, "main");
             assertThat(new ClassFileImporter().importPaths(folder))
-                    .as("classes of %s outside of io.grape.%s", module, module)
+                    .as("packages of module %s", module)
                     // What a library generates into its own package, at build time instead of at run time.
                     .filteredOn(type -> !type.getPackageName().startsWith("net.openhft.chronicle"))
                     .extracting(type -> ModuleArrows.moduleOf(type.getPackageName()))
@@ -108,7 +108,17 @@ class ArchitectureTest {
                 "package io.grape.client; public class Good { io.grape.shards.Table table; }");
         assertThat(ModuleArrows.violations(bad))
                 .isNotEmpty()
-                .allMatch(violation -> violation.startsWith("codecs may not know shards"));
+                .allMatch(violation -> violation.startsWith("codecs must not depend on shards"));
+    }
+
+    @Test
+    void detectsUpwardDependencyBetweenNestedModules() {
+        JavaClasses bad = compile(
+                "package io.grape.node; public class Config { io.grape.store.Rows rows; }",
+                "package io.grape.store; public class Rows { io.grape.node.Config config; }");
+        assertThat(ModuleArrows.violations(bad))
+                .isNotEmpty()
+                .allMatch(violation -> violation.startsWith("node/store must not depend on node/runtime"));
     }
 
     @Test

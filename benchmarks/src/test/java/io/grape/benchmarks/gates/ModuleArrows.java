@@ -8,23 +8,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Which module may know which. A module is the third part of a package name: {@code io.grape.raft.core} is of raft.
- */
+/** The permitted dependencies between modules, which are identified by their paths in the repository. */
 final class ModuleArrows {
     private static final String PREFIX = "io.grape.";
 
-    /** The modules that each module may know, besides itself. */
-    static final Map<String, Set<String>> ALLOWED = Map.of(
-            "codecs", Set.of(),
-            "transport", Set.of("codecs"),
-            "raft", Set.of("codecs"),
-            "vectors", Set.of(),
-            "shards", Set.of("codecs"),
-            "client", Set.of("codecs", "transport", "shards"),
-            "node", Set.of("codecs", "transport", "raft", "vectors", "shards", "client"),
-            "simulation", Set.of("codecs", "transport", "raft", "vectors", "shards", "client", "node"),
-            "benchmarks", Set.of("codecs", "transport", "raft", "vectors", "shards", "client", "node", "simulation"));
+    /** Direct dependencies of each module. Transitive dependencies are permitted too. */
+    static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
+            Map.entry("platform", Set.of()),
+            Map.entry("codecs", Set.of("platform")),
+            Map.entry("transport", Set.of("codecs")),
+            Map.entry("raft", Set.of("codecs")),
+            Map.entry("shards", Set.of("codecs")),
+            Map.entry("vectors", Set.of("platform")),
+            Map.entry("client", Set.of("transport", "shards")),
+            Map.entry("node/store", Set.of("raft", "shards", "vectors")),
+            Map.entry("node/cluster", Set.of("node/store")),
+            Map.entry("node/server", Set.of("node/cluster", "transport")),
+            Map.entry("node/runtime", Set.of("node/server", "client")),
+            Map.entry("node/cli", Set.of("node/runtime")),
+            Map.entry("simulation", Set.of("node/cli")),
+            Map.entry("benchmarks", Set.of("simulation")));
 
     private ModuleArrows() {}
 
@@ -36,10 +39,8 @@ final class ModuleArrows {
             for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
                 String target = moduleOf(
                         dependency.getTargetClass().getBaseComponentType().getPackageName());
-                if (!target.isEmpty()
-                        && !target.equals(module)
-                        && !allowed(module).contains(target)) {
-                    violations.add(module + " may not know " + target + ": " + dependency.getDescription());
+                if (!target.isEmpty() && !mayDependOn(module, target)) {
+                    violations.add(module + " must not depend on " + target + ": " + dependency.getDescription());
                 }
             }
         }
@@ -53,10 +54,16 @@ final class ModuleArrows {
         }
         String rest = packageName.substring(PREFIX.length());
         int dot = rest.indexOf('.');
-        return dot < 0 ? rest : rest.substring(0, dot);
+        String name = dot < 0 ? rest : rest.substring(0, dot);
+        return switch (name) {
+            case "store", "cluster", "server", "cli" -> "node/" + name;
+            case "node" -> "node/runtime";
+            default -> name;
+        };
     }
 
-    private static Set<String> allowed(String module) {
-        return ALLOWED.getOrDefault(module, Set.of());
+    private static boolean mayDependOn(String module, String target) {
+        return module.equals(target)
+                || ALLOWED.getOrDefault(module, Set.of()).stream().anyMatch(direct -> mayDependOn(direct, target));
     }
 }

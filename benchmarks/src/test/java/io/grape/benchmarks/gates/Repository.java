@@ -37,6 +37,7 @@ final class Repository {
         return root;
     }
 
+    /** Returns the paths of all leaf modules, such as {@code raft} and {@code node/store}. */
     List<String> modules() {
         return modules;
     }
@@ -79,6 +80,10 @@ final class Repository {
             return MODULE.matcher(Files.readString(pom))
                     .results()
                     .map(result -> result.group(1))
+                    .flatMap(module -> {
+                        List<String> nested = modules(pom.resolveSibling(module).resolve("pom.xml"));
+                        return nested.isEmpty() ? Stream.of(module) : nested.stream().map(name -> module + "/" + name);
+                    })
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

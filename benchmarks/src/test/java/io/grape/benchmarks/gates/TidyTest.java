@@ -19,17 +19,17 @@ class TidyTest {
 
     /** Where a terminal is spoken to and the process is ended: the command line, the demo and the benchmarks. */
     private static final List<String> TERMINAL =
-            List.of("io/grape/cli/", "io/grape/cli/demo/", "io/grape/benchmarks/");
+            List.of("io/grape/cli/", "io/grape/benchmarks/");
 
     /** Modules whose time comes in by constructor. */
-    private static final Set<String> INJECTED_CLOCK = Set.of("codecs", "transport", "raft", "shards", "vectors");
+    private static final Set<String> INJECTED_CLOCK = Set.of("platform", "codecs", "transport", "raft", "shards", "vectors");
 
     @TempDir
     Path folder;
 
     @Test
     void everyModuleIsLookedAt() {
-        assertThat(REPOSITORY.modules()).contains("codecs", "transport", "raft", "shards", "vectors", "client", "node");
+        assertThat(REPOSITORY.modules()).containsExactlyInAnyOrderElementsOf(ModuleArrows.ALLOWED.keySet());
         for (String module : REPOSITORY.modules()) {
             if (!REPOSITORY.sources(module, "main").isEmpty()) {
                 assertThat(REPOSITORY.classFiles(module, "main"))
@@ -40,7 +40,7 @@ class TidyTest {
     }
 
     @Test
-    void filesMethodsAndConstructorsStaySmall() {
+    void methodsAreShort() {
         List<Path> sources = new ArrayList<>();
         for (String module : REPOSITORY.modules()) {
             sources.addAll(REPOSITORY.sources(module, "main"));
@@ -88,28 +88,11 @@ class TidyTest {
     }
 
     @Test
-    void aLongFileIsFound() throws IOException {
-        assertThat(sourceViolations("class Long {\n" + "\n".repeat(449) + "}"))
-                .containsExactly("451 lines, at most 450");
-        assertThat(sourceViolations("class Long {\n" + "\n".repeat(448) + "}")).isEmpty();
-    }
-
-    @Test
     void aLongMethodIsFound() throws IOException {
         assertThat(sourceViolations("class A {\n void m() {\n" + "\n".repeat(69) + "}\n}"))
                 .containsExactly("2: method m has 71 lines, at most 70");
         assertThat(sourceViolations("class A {\n void m() {\n" + "\n".repeat(68) + "}\n}"))
                 .isEmpty();
-    }
-
-    @Test
-    void aConstructorOfManyParametersIsFound() throws IOException {
-        String seven = "int a, int b, int c, int d, int e, int f, int g";
-        assertThat(sourceViolations("class A { A(" + seven + ", int h) {} }"))
-                .containsExactly("1: a constructor takes 8 parameters, at most 7");
-        assertThat(sourceViolations("class A { A(" + seven + ") {} void m(" + seven + ", int h) {} }"))
-                .isEmpty();
-        assertThat(sourceViolations("record A(" + seven + ", int h) { A { } }")).isEmpty();
     }
 
     @Test

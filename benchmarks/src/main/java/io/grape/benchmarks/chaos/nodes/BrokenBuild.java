@@ -49,7 +49,7 @@ public enum BrokenBuild {
                             yes -> yes.iconst_1().ireturn(), no -> no.iconst_0().ireturn()))),
     /** A shard that is about to be handed over goes on taking writes. */
     HANDOFF_WITHOUT_SEAL(new Change(
-            "io.grape.cluster.InboundDuty",
+            "io.grape.store.group.package-info",
             "io.grape.store.group.OwnedShards",
             "judge",
             BrokenBuild::judgeOnlyOwnership)),
@@ -62,7 +62,7 @@ public enum BrokenBuild {
     /** A checkpoint names rows that were not forced. Seen by cutting the power of a file system. */
     CHECKPOINT_NOT_FORCED(
             new Change(
-                    "io.grape.platform.file.DiskSpace",
+                    "io.grape.vectors.segment.package-info",
                     "io.grape.vectors.segment.StoreImage",
                     "writeAhead",
                     CodeBuilder::return_),
