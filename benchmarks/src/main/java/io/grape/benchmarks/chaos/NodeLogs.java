@@ -16,7 +16,7 @@ final class NodeLogs {
             "Exception in thread",
             "A fatal error has been detected",
             "contradicts what is committed",
-            "repairs damage",
+            "Journal corruption detected",
             "checkpoint damaged",
             "checkpoint given up",
             "this replica does not hold",

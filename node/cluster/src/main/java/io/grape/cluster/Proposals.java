@@ -1,6 +1,7 @@
 package io.grape.cluster;
 
 import io.grape.platform.HotPath;
+import io.grape.raft.pipeline.InboundRing;
 import org.agrona.DirectBuffer;
 
 /** Takes commands that the node itself proposes. Thread: the inbound agent's. */
@@ -14,4 +15,10 @@ public interface Proposals {
      */
     @HotPath
     boolean offer(int groupId, DirectBuffer command, int length);
+
+    /** Proposes through the local pipeline. The commands belong to no client session, so no response is sent. */
+    static Proposals into(InboundRing ring) {
+        long noSession = -1;
+        return (groupId, command, length) -> ring.offerProposal(groupId, noSession, 0, command, 0, length);
+    }
 }

@@ -1,17 +1,38 @@
 package io.grape.node;
 
 import com.lmax.disruptor.Sequence;
+import io.grape.cluster.AdminRequests;
+import io.grape.cluster.Proposals;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MemberKeeper;
 import io.grape.cluster.monitor.Upkeep;
 import io.grape.cluster.monitor.UpkeepParts;
+import io.grape.cluster.placement.DiskOfNode;
+import io.grape.cluster.placement.MetadataProposals;
+import io.grape.cluster.placement.PlacementDuty;
+import io.grape.cluster.placement.PlacementRequests;
+import io.grape.cluster.placement.PlacementRules;
+import io.grape.cluster.placement.ReplicaKeeper;
+import io.grape.codecs.FaultException;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.node.config.PlacementSettings;
 import io.grape.node.config.SecuritySettings;
+import io.grape.platform.file.FileOps;
 import io.grape.raft.core.Formation;
 import io.grape.raft.core.NodeLife;
+import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.RaftLimits;
+import io.grape.raft.core.SnapshotStore;
+import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.ForceAgent;
+import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.raft.pipeline.ConsensusAgent;
 import io.grape.raft.pipeline.GroupStatus;
@@ -19,6 +40,7 @@ import io.grape.raft.pipeline.GroupTable;
 import io.grape.raft.pipeline.Handover;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.server.AddressBook;
@@ -52,18 +74,27 @@ import io.grape.store.checkpoint.CheckpointResources;
 import io.grape.store.checkpoint.GroupCheckpoints;
 import io.grape.store.checkpoint.LeftReplica;
 import io.grape.store.checkpoint.LostReplica;
+import io.grape.store.checkpoint.SavedMembers;
+import io.grape.store.checkpoint.SendLimits;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.query.NodeIdentity;
 import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
 import io.grape.store.state.Activity;
 import io.grape.store.state.NoStore;
+import io.grape.store.state.NodeBudget;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
 import io.grape.transport.NodeTransport;
+import io.grape.transport.TransportConfig;
+import io.grape.transport.auth.ClusterSecret;
+import io.grape.transport.driver.DriverConfig;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -74,6 +105,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
@@ -96,6 +128,8 @@ final class Assembly {
     private static final int INBOUND_SLOTS = 4096;
     private static final int INBOUND_ARENA_BYTES = 16 << 20;
     private static final int QUERY_RING_BYTES = 4 << 20;
+    private static final int MAX_BATCH_BYTES = 3 << 20;
+    private static final int MAX_ENTRY_BYTES = 512 * 1024;
 
     private final NodeConfig config;
     private final Formation formation;
@@ -131,7 +165,7 @@ final class Assembly {
         // A group's log begins with this one, whatever group 0 has made of it since.
         this.firstTable = FirstTable.of(config.groups().shards(), config.groupCount(), config.founders());
         this.router = new ShardRouter(firstTable);
-        this.checkpointResources = keep(Foundations.checkpointResources(config));
+        this.checkpointResources = keep(checkpointResources());
         this.status = assemble();
     }
 
@@ -163,9 +197,9 @@ final class Assembly {
                 new DataDirectory.Shape(config.groups().shards(), config.groupCount())));
         // Sockets and the driver need nothing of the disk, and clients wait for both.
         OpeningStreams streams = keep(OpeningStreams.begin(
-                "grape-" + config.nodeId() + "-open-streams", () -> Foundations.openTransport(config, seams)));
-        CollectionStores stores = Foundations.stores(config, data, instruments.budget(), activity);
-        Journal journal = keep(Foundations.journal(config, data, seams.files()));
+                "grape-" + config.nodeId() + "-open-streams", this::openTransport));
+        CollectionStores stores = startStores(data, instruments.budget());
+        Journal journal = keep(openJournal(data, seams.files()));
         // A clean stop leaves nothing to the operating system, whatever the policy: this runs before the journal
         // closes.
         resources.push(journal::force);
@@ -193,9 +227,12 @@ final class Assembly {
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
         UpkeepParts upkeep = UpkeepParts.of(config.nodeId(), config.timing().heartbeatMs(), config.operation().balance(), watched(groups, table), clock);
         RequestScope scope = scope(journal, parts, upkeep.upkeep());
-        ReplicaParts replicas = ReplicaParts.of(config, parts, groups, clusterState(parts.getFirst()), inbound, clock);
+        ClusterState cluster = clusterState(parts.getFirst());
+        Proposals local = Proposals.into(inbound);
+        AdminRequests admin = new PlacementRequests(
+                groups.metadata(), parts.getFirst().raft(), cluster, local, placementRules(), clock, replies(registry));
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
-                .agent(replicas.requests(replies(registry)), HandoffLimits.DEFAULT, link);
+                .agent(admin, HandoffLimits.DEFAULT, link);
         link.chunksGoTo(ingress::onChunk);
         ProgressTimer progress = instruments.progress(views(parts, table), table.visited(), groups::serves);
         NodeThreads waiting = waiting(transport, consensus, journal, force);
@@ -216,14 +253,13 @@ final class Assembly {
         pipeline.add(waiting.applyAlarm(table, ingress::reads, clock));
         pipeline.add(new AfterWrites(followers, journal::writtenPosition, clock));
         pipeline.add(GroupParts.compaction(parts, clock));
-        pipeline.addAll(replicas.agents(consensus, link));
+        pipeline.addAll(placementAgents(rafts(parts), groups.metadata(), cluster, local, consensus, link));
         pipeline.add(new ActivityWatch(activity, journal::writtenPosition, query::searched, clock));
         run(NodeThreads.together("pipeline", pipeline), waiting.pipeline());
         resources.push(() -> handOver(consensus.handover()));
-        instruments.add(new Instruments.Parts(
-                List.of(new JournalView(0, journal.counters(), consensus.counters(), instruments.forces())),
+        instruments.add(List.of(new JournalView(0, journal.counters(), consensus.counters(), instruments.forces())),
                 ingressMetrics(registry, sessions, ingress, transport),
-                new RoutedShards(groups, clusterState(parts.getFirst()), upkeep.upkeep())));
+                new RoutedShards(groups, cluster, upkeep.upkeep()));
         return consensus.status();
     }
 
@@ -270,7 +306,7 @@ final class Assembly {
     private List<GroupParts> openGroups(
             DataDirectory data, CollectionStores stores, SessionRegistry registry, Journal journal) {
         ReplyRecorder applied = instruments.requests().newRecorder();
-        NodeLife life = Foundations.life(config, data, formation);
+        NodeLife life = life(data);
         List<GroupParts> parts = new ArrayList<>();
         for (int groupId = 0; groupId <= config.groupCapacity(); groupId++) {
             StateMachine state = stateMachine(groupId, stores, registry, applied);
@@ -298,7 +334,7 @@ final class Assembly {
                 setup.machine(),
                 checkpoints,
                 new Sequence(checkpoints.recoveredIndex()),
-                Foundations.raftGroup(config, groupId, setup.log(), checkpoints.snapshots(), life, clock.nanoTime()));
+                raftGroup(groupId, setup.log(), checkpoints.snapshots(), life, clock.nanoTime()));
     }
 
     private ClusterNodes clusterNodes(GroupParts metadata) {
@@ -369,20 +405,19 @@ final class Assembly {
                 stores,
                 journal,
                 journal.group(groupId),
-                Membership.ofVoters(Foundations.voters(config, groupId)),
-                new GroupCheckpoints.Settings(
-                        Foundations.checkpointPolicy(config, groupId),
+                Membership.ofVoters(config.voters(groupId)),
+                config.checkpointPolicy(groupId),
                         checkpointResources,
                         journal.isForRepair(),
                         clock,
                         fatal::stop,
                         step -> Instruments.record(groupId, step),
-                        "grape-" + config.nodeId() + "-checkpoint-" + groupId));
+                        "grape-" + config.nodeId() + "-checkpoint-" + groupId);
     }
 
     private QueryContext queryContext(HostedGroups groups) {
         return new QueryContext(
-                Foundations.identity(config),
+                identity(),
                 groups,
                 config.limits(),
                 config.limits().maxMessageLength());
@@ -438,5 +473,158 @@ final class Assembly {
         Path keysFile = security.keysFile();
         Authenticator authenticator = keysFile == null ? Authenticator.NONE : keep(KeyAuthenticator.open(keysFile));
         return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond());
+    }
+
+    private Journal openJournal(DataDirectory data, FileOps files) {
+        int segmentBytes = Integer.highestOneBit(config.journal().segmentMib()) << 20;
+        JournalConfig journalConfig = JournalConfig.defaults(data.journal(), config.nodeId(), 0)
+                .withSizes(segmentBytes, MAX_BATCH_BYTES, MAX_ENTRY_BYTES)
+                .withSyncPolicy(
+                        config.syncPolicy(),
+                        TimeUnit.MILLISECONDS.toNanos(config.timing().forceIntervalMs()))
+                .withMinFreeAndSalt((long) config.journal().minFreeMib() << 20, new SecureRandom().nextInt());
+        if (!hasPeers(data)) {
+            // Without peers, a corrupt journal cannot be repaired.
+            return Journal.open(journalConfig);
+        }
+        Journal journal = Journal.openForRepair(journalConfig, files);
+        for (FaultException corruption : journal.damages()) {
+            LOG.error(
+                    "Journal corruption detected; the replica cannot vote or lead until it is repaired from its peers."
+                            + " Check the disk: node={} code={} detail={}",
+                    config.nodeId(),
+                    corruption.code(),
+                    corruption.getMessage());
+        }
+        return journal;
+    }
+
+    /** Also reads the saved membership, because the configuration file does not list nodes that joined later. */
+    private boolean hasPeers(DataDirectory data) {
+        if (config.members().size() > 1) {
+            return true;
+        }
+        List<GroupCheckpoints.Directories> groups = IntStream.rangeClosed(0, config.groupCapacity())
+                .mapToObj(id -> new GroupCheckpoints.Directories(data.checkpoints(id), data.collections(id)))
+                .toList();
+        return SavedMembers.nameOthers(groups, config.nodeId());
+    }
+
+    /** Opens the transport, with peer authentication if a cluster secret is configured. */
+    private NodeTransport openTransport() {
+        Path secret = config.operation().security().clusterSecretFile();
+        ClusterSecret known = secret == null ? null : clusterSecret(secret);
+        NodeTransport transport = NodeTransport.open(transportConfig());
+        if (known != null) {
+            transport.guardPeers(known, new SecureRandom());
+        }
+        return transport;
+    }
+
+    private static ClusterSecret clusterSecret(Path file) {
+        try {
+            return new ClusterSecret(
+                    Files.readString(file).lines().findFirst().orElse("").strip());
+        } catch (IOException ex) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "security.cluster-secret-file: cannot read " + file + ": " + ex,
+                    ex);
+        }
+    }
+
+    /** The peer list starts empty and is updated as membership changes. */
+    private TransportConfig transportConfig() {
+        String directory = config.aeron().directory();
+        DriverConfig driver = DriverConfig.embedded()
+                .withDirectory(directory == null ? null : Path.of(directory))
+                .withIdleMode(config.aeron().idle())
+                .withThreads(config.aeron().driverThreads());
+        if (config.aeron().external() && directory != null) {
+            driver = DriverConfig.external(Path.of(directory));
+        }
+        return TransportConfig.of(config.nodeId(), config.endpoint(), List.of())
+                .withDriver(driver)
+                .withIpcIngress(true)
+                .withFaults(seams.links())
+                .withLengths(
+                        TransportConfig.DEFAULT_PEER_TERM_LENGTH,
+                        TransportConfig.DEFAULT_EGRESS_TERM_LENGTH,
+                        config.limits().maxMessageLength());
+    }
+
+    private CheckpointResources checkpointResources() {
+        CheckpointSettings settings = config.journal().checkpoint();
+        SendLimits sending = new SendLimits((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
+        return new CheckpointResources(sending, "grape-" + config.nodeId());
+    }
+
+    private NodeIdentity identity() {
+        return new NodeIdentity(
+                config.nodeId(),
+                config.syncPolicy().configName(),
+                config.dataDirectory().toAbsolutePath().toString(),
+                GrapeNode.version());
+    }
+
+    private NodeLife life(DataDirectory data) {
+        return new NodeLife(
+                data.diskId(),
+                Incarnation.of(data.incarnation(), new SecureRandom().nextInt()),
+                formation,
+                config.syncPolicy() != SyncPolicy.FORCE);
+    }
+
+    private RaftGroup raftGroup(
+            int groupId, GroupLog log, SnapshotStore snapshots, NodeLife life, long nowNs) {
+        RaftConfig raftConfig = new RaftConfig(
+                groupId,
+                config.nodeId(),
+                config.voters(groupId),
+                config.raftTiming(),
+                RaftLimits.DEFAULT.withMaxUncommittedBytes(config.limits().inFlightBytes()),
+                new SecureRandom().nextLong(),
+                life);
+        return new RaftGroup(raftConfig, log, snapshots, log.hardState(), nowNs);
+    }
+
+    /** Starts the collection stores. A collection's budget is divided evenly among the initial groups. */
+    private CollectionStores startStores(DataDirectory data, NodeBudget budget) {
+        CollectionStores stores = new CollectionStores(
+                data.collections(),
+                Math.max(1, config.limits().budgetBytes() / config.groupCount()),
+                budget,
+                config.index(),
+                activity);
+        stores.start();
+        return stores;
+    }
+
+    private PlacementRules placementRules() {
+        PlacementSettings settings = config.groups().placement();
+        return new PlacementRules(
+                settings.replicas(),
+                config.groups().grows(),
+                config.groupCapacity(),
+                TimeUnit.SECONDS.toNanos(settings.replaceAfterSeconds()),
+                TimeUnit.MILLISECONDS.toNanos(config.timing().electionTimeoutMs()),
+                settings.special());
+    }
+
+    /** Creates the agents that reconcile membership and replica placement on the pipeline thread. */
+    private List<Agent> placementAgents(List<RaftGroup> rafts, HostedGroup metadata, ClusterState cluster, Proposals local, ConsensusAgent consensus, PeerSender peers) {
+        RaftGroup metadataRaft = rafts.getFirst();
+        Proposals anywhere = new MetadataProposals(metadataRaft, local, peers);
+        return List.of(
+                new MemberKeeper(List.of(metadataRaft), cluster, consensus::touch, clock),
+                new PlacementDuty(metadataRaft, metadata, cluster, local, placementRules(), clock),
+                new ReplicaKeeper(
+                        rafts.subList(1, rafts.size()),
+                        cluster,
+                        new DiskOfNode(metadataRaft, metadata.appliedIndex()),
+                        anywhere,
+                        consensus.placement(),
+                        consensus::touch,
+                        clock));
     }
 }

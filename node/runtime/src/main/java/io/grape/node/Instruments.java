@@ -61,15 +61,6 @@ final class Instruments implements AutoCloseable {
     private volatile List<GroupView> groups = List.of();
     private volatile IntPredicate isServed = groupId -> true;
 
-    /**
-     * Parts of a running node.
-     *
-     * @param journals one for each pipeline
-     * @param ingress  what came in
-     * @param shards   as known here
-     */
-    record Parts(List<JournalView> journals, IngressMetrics ingress, ShardView shards) {}
-
     Instruments(NodeConfig config, FatalHandler fatal, String version) {
         nodeId = config.nodeId();
         health = new NodeHealth(fatal::failure);
@@ -131,14 +122,14 @@ final class Instruments implements AutoCloseable {
     }
 
     /** Takes in the parts of a node that has been put together. */
-    void add(Parts parts) {
+    void add(List<JournalView> journals, IngressMetrics ingress, ShardView shards) {
         new GroupMetrics(this::groups).register(registrar);
         new CheckpointMetrics(this::groups).register(registrar);
         new StoreMetrics(this::groups, budget).register(registrar);
-        new JournalMetrics(parts.journals(), syncPolicy).register(registrar);
-        new ShardMetrics(parts.shards()).register(registrar);
-        parts.ingress().register(registrar);
-        shards = parts.shards();
+        new JournalMetrics(journals, syncPolicy).register(registrar);
+        new ShardMetrics(shards).register(registrar);
+        ingress.register(registrar);
+        this.shards = shards;
         health.started(this::groups);
     }
 

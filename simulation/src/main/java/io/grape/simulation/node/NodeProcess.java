@@ -212,7 +212,7 @@ final class NodeProcess {
         return nodeId == EVERYWHERE ? new HostedGroups(hosted, router) : new HostedGroups(hosted, router, nodeId);
     }
 
-    /** As {@code io.grape.node.ReplicaParts} wires it. */
+    /** As {@code io.grape.node.Assembly} wires it. */
     private List<Agent> placement(NodeSettings settings, HostedGroups hosted, PeerSender peers) {
         List<RaftGroup> rafts = groups.stream().map(SimGroup::raft).toList();
         RaftGroup metadata = rafts.getFirst();

@@ -3,12 +3,16 @@ package io.grape.node.config;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.SyncPolicy;
+import io.grape.store.checkpoint.CheckpointPolicy;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroups;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -40,6 +44,12 @@ public record NodeConfig(
         OperationSettings operation) {
     /** Port of a node that is told nothing else. */
     public static final int DEFAULT_PORT = 9410;
+
+    /** With fewer groups, all heartbeats fit in one frame and hibernation saves nothing. */
+    private static final int MIN_GROUPS_FOR_HIBERNATION = 32;
+
+    /** Election timeouts without activity after which a group hibernates. */
+    private static final int HIBERNATE_AFTER_TIMEOUTS = 2;
 
     /** Checks the values and copies the list. */
     public NodeConfig {
@@ -153,5 +163,40 @@ public record NodeConfig(
     /** Returns the node ids of all members, this node's among them, in ascending order. */
     public int[] memberIds() {
         return members.stream().mapToInt(MemberConfig::nodeId).sorted().toArray();
+    }
+
+    /** Returns a group's initial voters; empty if this node joins an existing cluster or the group is created later. */
+    public List<Integer> voters(int groupId) {
+        boolean isInitialGroup = groupId <= groupCount();
+        return !founders().contains(nodeId) || !isInitialGroup ? List.of() : founders();
+    }
+
+    /** Returns the timeouts for the Raft core. */
+    public RaftTiming raftTiming() {
+        RaftTiming raftTiming = new RaftTiming(
+                        TimeUnit.MILLISECONDS.toNanos(timing.electionTimeoutMs()),
+                        TimeUnit.MILLISECONDS.toNanos(timing.heartbeatMs()),
+                        RaftTiming.DEFAULT.minRetransmitTimeoutNs(),
+                        RaftTiming.DEFAULT.retransmitRoundTrips())
+                .withElectionPriority(timing.electionPriority())
+                .withCommitDelay(TimeUnit.MILLISECONDS.toNanos(timing.commitDelayMs()))
+                .withLease(timing.leasePercent());
+        if (groupCount() >= MIN_GROUPS_FOR_HIBERNATION) {
+            raftTiming = raftTiming.withHibernationAfter(HIBERNATE_AFTER_TIMEOUTS * raftTiming.electionTimeoutNs());
+        }
+        return raftTiming;
+    }
+
+    /** Returns a group's checkpoint policy, staggered so that groups do not checkpoint at the same time. */
+    public CheckpointPolicy checkpointPolicy(int groupId) {
+        CheckpointSettings settings = journal().checkpoint();
+        // Checkpoint the small metadata group after every change, so that a backup lists every collection.
+        CheckpointPolicy policy = new CheckpointPolicy(
+                groupId == HostedGroups.METADATA ? 1 : settings.entries(),
+                (long) settings.journalMib() << 20,
+                TimeUnit.SECONDS.toNanos(settings.intervalSeconds()),
+                TimeUnit.SECONDS.toNanos(1),
+                new CheckpointPolicy.Trailing(settings.trailingEntries(), (long) settings.trailingMib() << 20));
+        return policy.staggered(groupId);
     }
 }

@@ -52,16 +52,6 @@ public final class InboundAgent implements Agent {
     private volatile long malformed;
     private volatile long ringFull;
 
-    /**
-     * What the node does on its own account.
-     *
-     * @param duties mostly proposals
-     * @param peers  hears the frames of other nodes
-     * @param handoffs hears what they say of shards on their way
-     * @param loads    hears what shards work on them
-     */
-    record Own(List<InboundDuty> duties, PeerWatch peers, HandoffFrames handoffs, ClusterLoads loads) {}
-
     /** Takes what other nodes say of hand-offs. */
     @FunctionalInterface
     interface HandoffFrames {
@@ -72,31 +62,22 @@ public final class InboundAgent implements Agent {
         boolean onPeerFrame(int templateId, DirectBuffer message, int offset, int length, long nowNs);
     }
 
-    /**
-     * @param transport what is polled
-     * @param ring      what is fed
-     * @param gate      where requests go
-     * @param sessions  kept alive and closed here
-     * @param own       what the node does on its own account
-     * @param clock     monotonic
-     * @param scope     limits
-     */
     InboundAgent(
             NodeStreams transport,
             InboundRing ring,
             RequestGate gate,
             SessionManager sessions,
-            Own own,
+            List<InboundDuty> duties, PeerWatch peers, HandoffFrames handoffs, ClusterLoads loads,
             NanoClock clock,
             RequestScope scope) {
         this.transport = transport;
         this.ring = ring;
         this.gate = gate;
         this.sessions = sessions;
-        this.duties = own.duties().toArray(InboundDuty[]::new);
-        this.peers = own.peers();
-        this.handoffs = own.handoffs();
-        this.loads = own.loads();
+        this.duties = duties.toArray(InboundDuty[]::new);
+        this.peers = peers;
+        this.handoffs = handoffs;
+        this.loads = loads;
         this.clock = clock;
         this.maxMessageLength = scope.limits().maxMessageLength();
     }

@@ -69,8 +69,7 @@ public record Ingress(
      * @param network the way to other nodes
      */
     public InboundAgent agent(AdminRequests admin, HandoffLimits limits, PeerSender network, InboundDuty... others) {
-        Proposals proposals =
-                (groupId, command, length) -> ring.offerProposal(groupId, NO_SESSION, 0, command, 0, length);
+        Proposals proposals = Proposals.into(ring);
         List<InboundDuty> duties = new ArrayList<>(List.of(others));
         List<InboundDuty> ofGroups = new ArrayList<>();
         StateLimits wanted =
@@ -105,7 +104,7 @@ public record Ingress(
                 ring,
                 gate,
                 sessions,
-                new InboundAgent.Own(duties, upkeep.peers(), frames, upkeep.loads()),
+                duties, upkeep.peers(), frames, upkeep.loads(),
                 clock,
                 scope);
     }

@@ -17,11 +17,11 @@ import org.agrona.concurrent.NanoClock;
  * <p>Thread: the apply agent's, since both need the state to stand still.
  */
 final class CheckpointAgent implements Agent {
-    /** What there is to do with the state; several parts use the same. */
-    record State(StateMachine machine, MembershipTracker members, GroupLog log, Sequence applied) {}
-
     private final Agent apply;
-    private final State state;
+    private final StateMachine machine;
+    private final MembershipTracker members;
+    private final GroupLog log;
+    private final Sequence applied;
     private final Checkpointer checkpointer;
     private final StoreRenewals renewals;
     private final LeavingStores leaving;
@@ -40,35 +40,34 @@ final class CheckpointAgent implements Agent {
 
     CheckpointAgent(
             Agent apply,
-            State state,
+            StateMachine machine, MembershipTracker members, GroupLog log, Sequence applied,
             Checkpointer checkpointer,
             StoreRenewals renewals,
             LeavingStores leaving,
-            Setting setting) {
-        this.renewals = renewals;
-        this.leaving = leaving;
-        this.apply = apply;
-        this.state = state;
-        this.checkpointer = checkpointer;
-        this.hold = checkpointer.hold();
-        this.policy = setting.policy();
-        this.journalPosition = setting.journalPosition();
-        this.clock = setting.clock();
-        this.steps = setting.steps();
-        this.verification = setting.verification();
-        this.lastIndex = state.applied().get();
-        this.lastTimeAdvances = state.machine().timeAdvances();
-        this.lastPosition = journalPosition.getAsLong();
-        this.lastNs = clock.nanoTime();
-    }
-
-    /** When checkpoints are due, and by which clocks. */
-    record Setting(
             CheckpointPolicy policy,
             LongSupplier journalPosition,
             NanoClock clock,
             CheckpointStep.Listener steps,
-            CheckpointVerifier verification) {}
+            CheckpointVerifier verification) {
+        this.renewals = renewals;
+        this.leaving = leaving;
+        this.apply = apply;
+        this.machine = machine;
+        this.members = members;
+        this.log = log;
+        this.applied = applied;
+        this.checkpointer = checkpointer;
+        this.hold = checkpointer.hold();
+        this.policy = policy;
+        this.journalPosition = journalPosition;
+        this.clock = clock;
+        this.steps = steps;
+        this.verification = verification;
+        this.lastIndex = applied.get();
+        this.lastTimeAdvances = machine.timeAdvances();
+        this.lastPosition = journalPosition.getAsLong();
+        this.lastNs = clock.nanoTime();
+    }
 
     @Override
     public int doWork() throws Exception {
@@ -99,7 +98,7 @@ final class CheckpointAgent implements Agent {
     }
 
     private int captureIfDue() {
-        long index = state.applied().get();
+        long index = applied.get();
         long nowNs = clock.nanoTime();
         long entries = index - lastIndex;
         if (entries == 0 && nowNs - lastNs >= policy.intervalNs()) {
@@ -115,7 +114,7 @@ final class CheckpointAgent implements Agent {
         }
         if (isAllSavedButTime(entries) && !isWanted && !policy.isLong(entries, bytes)) {
             // Linking may have gone on.
-            StateCapture.requestGraphs(state.machine());
+            StateCapture.requestGraphs(machine);
             lastNs = nowNs;
         } else {
             capture(index, nowNs);
@@ -125,19 +124,19 @@ final class CheckpointAgent implements Agent {
 
     /** Time is replayed at no cost, and a thousand idle groups would force their files for it. The last checkpoint may have failed, though. */
     private boolean isAllSavedButTime(long entries) {
-        return entries == state.machine().timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
+        return entries == machine.timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
     }
 
     private void capture(long index, long nowNs) {
-        state.log().read(index, entry);
+        log.read(index, entry);
         StateCapture capture = StateCapture.of(
-                state.machine(),
-                state.log().groupId(),
+                machine,
+                log.groupId(),
                 index,
                 entry.term(),
-                state.members().membership());
+                members.membership());
         lastIndex = index;
-        lastTimeAdvances = state.machine().timeAdvances();
+        lastTimeAdvances = machine.timeAdvances();
         lastPosition = journalPosition.getAsLong();
         lastNs = nowNs;
         checkpointer.counters().captured(clock.nanoTime() - nowNs);
@@ -154,14 +153,14 @@ final class CheckpointAgent implements Agent {
     private void swap(PreparedState arrived) {
         CheckpointManifest manifest = arrived.manifest();
         renewals.giveUp();
-        state.machine()
+        machine
                 .load(manifest.index(), manifest.state(), id -> arrived.stores().getOrDefault(id, NoStore.INSTANCE));
-        state.members().reset(manifest.membership());
+        members.reset(manifest.membership());
         lastIndex = manifest.index();
-        lastTimeAdvances = state.machine().timeAdvances();
+        lastTimeAdvances = machine.timeAdvances();
         lastNs = clock.nanoTime();
         // Last: from here on others may believe that entries up to the snapshot are applied.
-        state.applied().set(manifest.index());
+        applied.set(manifest.index());
         steps.reached(CheckpointStep.SWAPPED);
     }
 
@@ -176,7 +175,7 @@ final class CheckpointAgent implements Agent {
         // The log has begun anew already: there is no entry any more that the state before it ends with.
         takeArrived();
         leaving.awaitAll();
-        long index = state.applied().get();
+        long index = applied.get();
         if (index > lastIndex) {
             capture(index, clock.nanoTime());
         }

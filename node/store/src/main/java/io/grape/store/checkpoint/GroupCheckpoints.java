@@ -47,15 +47,15 @@ public final class GroupCheckpoints implements AutoCloseable {
     public record Directories(Path manifests, Path collections) {}
 
     /**
-     * What checkpoints depend on.
+     * Dependencies and settings of a group's checkpoints.
      *
-     * @param directories    of the group
-     * @param machine        empty; loaded by {@link #open}
-     * @param opener         opens stores of a checkpoint
-     * @param journal        that holds the group's log
-     * @param log            of the group
-     * @param firstMembers   members if there is no checkpoint
-     * @param settings       policy and limits
+     * @param machine empty state machine, which {@link #open} restores
+     * @param firstMembers membership to use if no checkpoint exists
+     * @param shared threads and buffers shared by all groups on the node
+     * @param hasPeers whether corrupt state can be restored from another replica
+     * @param onFailure receives fatal errors and stops the node
+     * @param steps notified after each checkpoint step
+     * @param name prefix for thread names
      */
     public record Setup(
             Directories directories,
@@ -64,69 +64,53 @@ public final class GroupCheckpoints implements AutoCloseable {
             Journal journal,
             GroupLog log,
             Membership firstMembers,
-            Settings settings) {
-        CheckpointDirectory directory(CheckpointFiles files) {
-            return new CheckpointDirectory(directories.manifests(), directories.collections(), files, settings.steps());
-        }
-    }
-
-    /**
-     * Policy, limits and the surroundings.
-     *
-     * @param policy            when a checkpoint is due
-     * @param shared            with the other groups of the node
-     * @param hasPeers          whether other members can give back a state that is damaged here
-     * @param clock             monotonic, nanoseconds
-     * @param onFailure         stops the node
-     * @param steps             told of each step
-     * @param name              of the threads
-     */
-    public record Settings(
             CheckpointPolicy policy,
             CheckpointResources shared,
             boolean hasPeers,
             NanoClock clock,
             Consumer<Throwable> onFailure,
             CheckpointStep.Listener steps,
-            String name) {}
+            String name) {
+        CheckpointDirectory directory(CheckpointFiles files) {
+            return new CheckpointDirectory(directories.manifests(), directories.collections(), files, steps);
+        }
+    }
 
     private GroupCheckpoints(Setup setup, CheckpointDirectory directory) {
         this.setup = setup;
-        Settings settings = setup.settings();
         CheckpointRecovery recovery = new CheckpointRecovery(directory, setup.opener());
         recovered = recovery.recover(
-                setup.machine(), setup.log(), settings.hasPeers() ? index -> beginAnew(setup, index) : null);
+                setup.machine(), setup.log(), setup.hasPeers() ? index -> beginAnew(setup, index) : null);
         verification = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
-        leaving = new LeavingStores(settings.shared().writers());
+        leaving = new LeavingStores(setup.shared().writers());
         setup.machine().disposeBy(leaving);
         CopyTurn turn =
                 CopyTurn.of(setup.journal().config().nodeId(), setup.log().groupId());
-        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, settings.clock(), leaving, turn);
+        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, setup.clock(), leaving, turn);
         checkpointer = new Checkpointer(
-                new CheckpointWriter(directory, verification, settings.steps(), setup.journal()::writtenPosition),
+                new CheckpointWriter(directory, verification, setup.steps(), setup.journal()::writtenPosition),
                 renewals::directories,
                 recovered,
-                settings.onFailure(),
-                settings.clock(),
-                settings.shared().writers(),
-                settings.name());
+                setup.onFailure(),
+                setup.clock(),
+                setup.shared().writers(),
+                setup.name());
         if (recovered != null) {
             long age = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
-            checkpointer.counters().durableSince(settings.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(age));
+            checkpointer.counters().durableSince(setup.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(age));
         }
-        worker = new SnapshotWorker(settings.name() + "-blocks", settings.onFailure());
-        receiver = new SnapshotReceiver(directory, recovery, checkpointer, worker, settings.steps(), settings.clock());
+        worker = new SnapshotWorker(setup.name() + "-blocks", setup.onFailure());
+        receiver = new SnapshotReceiver(directory, recovery, checkpointer, worker, setup.steps(), setup.clock());
         snapshots = new GroupSnapshots(
                 checkpointer,
                 receiver,
-                new GroupSnapshots.Sending(
-                        setup.log().groupId(),
+                setup.log().groupId(),
                         directory,
                         worker,
-                        settings.shared().sending(),
-                        settings.shared().blocks()),
-                settings.policy().trailing(),
-                settings.steps());
+                        setup.shared().sending(),
+                        setup.shared().blocks(),
+                setup.policy().trailing(),
+                setup.steps());
         members = new MembershipTracker(
                 setup.machine(), recovered == null ? setup.firstMembers() : recovered.membership());
     }
@@ -165,7 +149,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     /** Has the recovered stores compared with their checksums when it is their turn; a difference stops the node. */
     public void verifyInBackground() {
         if (recovered != null) {
-            setup.settings().shared().verifiers().execute(this::verify);
+            setup.shared().verifiers().execute(this::verify);
         }
     }
 
@@ -177,7 +161,7 @@ public final class GroupCheckpoints implements AutoCloseable {
             }
         } catch (RuntimeException | Error ex) {
             if (!closed) {
-                setup.settings().onFailure().accept(ex);
+                setup.onFailure().accept(ex);
             }
         } finally {
             verifying.unlock();
@@ -198,22 +182,21 @@ public final class GroupCheckpoints implements AutoCloseable {
     public Agent applySide(Agent apply, Sequence applied) {
         return new CheckpointAgent(
                 apply,
-                new CheckpointAgent.State(setup.machine(), members, setup.log(), applied),
+                setup.machine(), members, setup.log(), applied,
                 checkpointer,
                 renewals,
                 leaving,
-                new CheckpointAgent.Setting(
-                        setup.settings().policy(),
+                setup.policy(),
                         setup.journal()::writtenPosition,
-                        setup.settings().clock(),
-                        setup.settings().steps(),
-                        verification));
+                        setup.clock(),
+                        setup.steps(),
+                        verification);
     }
 
     /** Returns the agent that compacts the log behind checkpoints; it runs on the pipeline's thread. */
     public Agent pipelineSide(RaftGroup group) {
         return new CompactionAgent(
-                group, setup.journal(), setup.log(), snapshots, setup.settings().clock());
+                group, setup.journal(), setup.log(), snapshots, setup.clock());
     }
 
     /** Asks for a checkpoint as soon as one can be taken. Any thread. */

@@ -23,7 +23,11 @@ final class GroupSnapshots implements SnapshotStore {
 
     private final Checkpointer checkpointer;
     private final SnapshotReceiver receiver;
-    private final Sending sending;
+    private final int groupId;
+    private final CheckpointDirectory directory;
+    private final SnapshotWorker worker;
+    private final SendLimits limits;
+    private final BlockBuffers buffers;
 
     private final CheckpointPolicy.Trailing trailing;
     private final CheckpointStep.Listener steps;
@@ -33,31 +37,23 @@ final class GroupSnapshots implements SnapshotStore {
     private long streamedNs;
     private long compactedFor;
 
-    /**
-     * What sending needs.
-     *
-     * @param groupId   of the group
-     * @param directory of its checkpoints
-     * @param worker    reads blocks
-     * @param limits    of the node
-     * @param buffers   of the node
-     */
-    record Sending(
+    GroupSnapshots(
+            Checkpointer checkpointer,
+            SnapshotReceiver receiver,
             int groupId,
             CheckpointDirectory directory,
             SnapshotWorker worker,
             SendLimits limits,
-            BlockBuffers buffers) {}
-
-    GroupSnapshots(
-            Checkpointer checkpointer,
-            SnapshotReceiver receiver,
-            Sending sending,
+            BlockBuffers buffers,
             CheckpointPolicy.Trailing trailing,
             CheckpointStep.Listener steps) {
         this.checkpointer = checkpointer;
         this.receiver = receiver;
-        this.sending = sending;
+        this.groupId = groupId;
+        this.directory = directory;
+        this.worker = worker;
+        this.limits = limits;
+        this.buffers = buffers;
 
         this.trailing = trailing;
         this.steps = steps;
@@ -77,7 +73,7 @@ final class GroupSnapshots implements SnapshotStore {
         // Nobody repairs what has left, until the group comes back.
         boolean isHere = log.lastIndex() > 0 || !checkpointer.counters().hasLeft();
         checkpointer.counters().underRepair(log.isUnderRepair() && isHere);
-        checkpointer.counters().sending(stream == null ? 0 : sending.limits().active(sending.groupId(), nowNs));
+        checkpointer.counters().sending(stream == null ? 0 : limits.active(groupId, nowNs));
         if (group.streamedSnapshotIndex(nowNs) != Long.MAX_VALUE) {
             streamedNs = nowNs;
             streams = true;
@@ -142,12 +138,11 @@ final class GroupSnapshots implements SnapshotStore {
             return true;
         }
         SnapshotStream from = stream(visible);
-        SendLimits limits = sending.limits();
         if (from.isSeal(offset)) {
-            limits.release(sending.groupId(), peerNodeId);
+            limits.release(groupId, peerNodeId);
             return true;
         }
-        if (!limits.admit(sending.groupId(), peerNodeId, offset, nowNs)) {
+        if (!limits.admit(groupId, peerNodeId, offset, nowNs)) {
             return false;
         }
         if (!limits.hasTokens(nowNs)) {
@@ -163,7 +158,7 @@ final class GroupSnapshots implements SnapshotStore {
             return 0;
         }
         int bytes = stream(visible).read(offset, target, targetOffset, maxLength);
-        sending.limits().take(bytes);
+        limits.take(bytes);
         checkpointer.counters().countSent(bytes);
         return bytes;
     }
@@ -171,7 +166,7 @@ final class GroupSnapshots implements SnapshotStore {
     private SnapshotStream stream(Checkpoint checkpoint) {
         SnapshotStream current = stream;
         if (current == null) {
-            current = new SnapshotStream(checkpoint, sending.directory(), sending.buffers(), sending.worker());
+            current = new SnapshotStream(checkpoint, directory, buffers, worker);
             stream = current;
         }
         return current;

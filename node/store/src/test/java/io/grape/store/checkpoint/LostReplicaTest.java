@@ -123,13 +123,12 @@ class LostReplicaTest {
                 journal,
                 journal.group(groupId),
                 Membership.ofVoters(firstMembers),
-                new GroupCheckpoints.Settings(
-                        Cluster.every(100, 0),
+                Cluster.every(100, 0),
                         new CheckpointResources(new SendLimits(1 << 20, 1), "test"),
                         true,
                         System::nanoTime,
                         thrown -> {},
                         step -> {},
-                        "test"));
+                        "test");
     }
 }

@@ -96,14 +96,13 @@ final class Replica implements AutoCloseable {
                             journal,
                             log,
                             Membership.ofVoters(parts.members()),
-                            new GroupCheckpoints.Settings(
-                                    parts.policy(),
+                            parts.policy(),
                                     shared,
                                     parts.members().size() > 1,
                                     parts.cluster()::nowNs,
                                     thrown -> failure.compareAndSet(null, thrown),
                                     steps,
-                                    "test-" + nodeId)),
+                                    "test-" + nodeId),
                     files);
         } catch (RuntimeException ex) {
             state.close();

@@ -1,9 +1,7 @@
-package io.grape.node;
+package io.grape.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.node.config.NodeConfig;
-import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.RaftTiming;
 import io.grape.store.checkpoint.CheckpointPolicy;
 import java.io.IOException;
@@ -16,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FoundationsTest {
+class NodeConfigTest {
     private static final long MS = 1_000_000;
 
     @TempDir
@@ -24,7 +22,7 @@ class FoundationsTest {
 
     private RaftTiming timingOf(String yaml) throws IOException {
         Path file = Files.writeString(directory.resolve("node.yaml"), yaml);
-        return Foundations.raftTiming(NodeConfigFile.load(file));
+        return NodeConfigFile.load(file).raftTiming();
     }
 
     @Test
@@ -60,7 +58,7 @@ class FoundationsTest {
     void noTwoGroupsComeToTheirCheckpointsTogether() {
         NodeConfig config = NodeConfig.single(directory, 9);
         List<CheckpointPolicy> policies = IntStream.rangeClosed(1, 1024)
-                .mapToObj(groupId -> Foundations.checkpointPolicy(config, groupId))
+                .mapToObj(config::checkpointPolicy)
                 .toList();
 
         assertThat(policies).extracting(CheckpointPolicy::intervalNs).doesNotHaveDuplicates();
