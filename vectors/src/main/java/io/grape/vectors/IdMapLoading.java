@@ -1,10 +1,10 @@
 package io.grape.vectors;
 
+import io.grape.platform.AwaitedTask;
 import io.grape.platform.HotPath;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.priority.AwaitedTask;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -2,6 +2,8 @@ package io.grape.store;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.AwaitedTask;
+import io.grape.platform.Processors;
 import io.grape.platform.file.DurableFile;
 import io.grape.store.checkpoint.StoreOpener;
 import io.grape.store.checkpoint.StoreSection;
@@ -18,8 +20,6 @@ import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.VectorShape;
-import io.grape.vectors.priority.AwaitedTask;
-import io.grape.vectors.priority.Processors;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Path;

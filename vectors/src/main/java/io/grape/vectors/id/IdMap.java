@@ -1,10 +1,10 @@
 package io.grape.vectors.id;
 
+import io.grape.platform.AwaitedTask;
 import io.grape.platform.HotPath;
+import io.grape.platform.Processors;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.priority.AwaitedTask;
-import io.grape.vectors.priority.Processors;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import java.nio.file.Path;

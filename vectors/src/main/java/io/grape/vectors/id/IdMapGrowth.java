@@ -1,7 +1,7 @@
 package io.grape.vectors.id;
 
-import io.grape.vectors.priority.AwaitedTask;
-import io.grape.vectors.priority.Processors;
+import io.grape.platform.AwaitedTask;
+import io.grape.platform.Processors;
 import io.grape.vectors.segment.DiskBudget;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-import io.grape.vectors.priority.Processors;
+import io.grape.platform.Processors;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -1,10 +1,10 @@
 package io.grape.store.checkpoint;
 
+import io.grape.platform.AwaitedTask;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.StoreDisposal;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.priority.AwaitedTask;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;

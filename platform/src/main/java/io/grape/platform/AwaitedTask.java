@@ -1,4 +1,4 @@
-package io.grape.vectors.priority;
+package io.grape.platform;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

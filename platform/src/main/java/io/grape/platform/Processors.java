@@ -1,4 +1,4 @@
-package io.grape.vectors.priority;
+package io.grape.platform;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;

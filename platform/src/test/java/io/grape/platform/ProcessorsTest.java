@@ -1,4 +1,4 @@
-package io.grape.vectors.priority;
+package io.grape.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
