@@ -32,9 +32,12 @@
 
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-        <!-- A fixed stamp makes two builds of one commit produce the same jars. -->
+        <!-- A fixed timestamp makes the jars reproducible. -->
         <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>25</maven.compiler.release>
+        <grape.root>${maven.multiModuleProjectDirectory}</grape.root>
+        <!-- The slow profile clears this. -->
+        <excludedGroups>slow</excludedGroups>
 
         <!-- libraries -->
         <aeron.version>1.51.0</aeron.version>
@@ -69,15 +72,18 @@
         <archunit.version>1.5.0</archunit.version>
         <tlatools.version>1.1.0</tlatools.version>
 
-        <!-- gates -->
+        <!-- static analysis and coverage -->
         <errorprone.version>2.52.0</errorprone.version>
         <nullaway.version>0.14.3</nullaway.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
         <jacoco.version>0.8.15</jacoco.version>
         <jacoco.line.minimum>0.85</jacoco.line.minimum>
+        <!-- Set to "none" in modules whose coverage is checked in node/cli. -->
+        <jacoco.check.phase>verify</jacoco.check.phase>
+        <jacoco.skip>false</jacoco.skip>
 
-        <!-- What a JVM that runs Grape needs; bin/jvm-flags holds the same list for the launcher. -->
-        <grape.jvm.flags>--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED -Dchronicle.analytics.disable=true -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 -XX:MetaspaceSize=128m -XX:CompileCommand=quiet -XX:CompileCommand=inline,io.grape.vectors.kernel.LaneSum::of -XX:CompileCommand=inline,io.grape.vectors.kernel.PanamaFastScan::store -XX:CompileCommand=inline,io.grape.vectors.graph.simd.*::load</grape.jvm.flags>
+        <!-- The JVM flags are defined once, in an argument file shared with the launcher. -->
+        <grape.jvm.flags>"@${grape.root}/bin/jvm-flags"</grape.jvm.flags>
         <!-- JaCoCo sets this before Surefire reads it. -->
         <jacoco.agent></jacoco.agent>
     </properties>
@@ -108,16 +114,16 @@
             <dependency>
                 <groupId>net.openhft</groupId><artifactId>chronicle-map</artifactId><version>${chronicle-map.version}</version>
                 <exclusions>
-                    <!-- Reports usage to an analytics service unless it is absent. -->
+                    <!-- Sends usage statistics to a third party if it is on the class path. -->
                     <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-analytics</artifactId></exclusion>
                 </exclusions>
             </dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
-            <!-- Peers that the benchmarks run beside us, both Apache-2.0; nothing else may depend on them. -->
+            <!-- Libraries that the benchmarks compare Grape with. No other module may depend on them. -->
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>io.github.jbellis</groupId><artifactId>jvector</artifactId><version>${jvector.version}</version></dependency>
-            <!-- What talks to peers that are servers: BSD-2-Clause, MIT and MIT; for the benchmarks too. -->
+            <!-- Clients for the database servers that the benchmarks compare Grape with. -->
             <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
             <dependency><groupId>com.pgvector</groupId><artifactId>pgvector</artifactId><version>${pgvector.version}</version></dependency>
             <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
@@ -141,7 +147,7 @@
             <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
             <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
             <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
-            <!-- The model checker TLC of the TLA+ tools; MIT, no dependencies of its own. -->
+            <!-- TLC, the TLA+ model checker. -->
             <dependency><groupId>de.hhu.stups</groupId><artifactId>tlatools</artifactId><version>${tlatools.version}</version></dependency>
         </dependencies>
     </dependencyManagement>
@@ -159,7 +165,55 @@
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
-                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-dependency-plugin</artifactId>
+                    <version>3.11.0</version>
+                    <executions>
+                        <execution>
+                            <!-- Collects the class path of a module that ./grape runs. The launcher profile enables it. -->
+                            <id>launcher-libraries</id>
+                            <phase>none</phase>
+                            <goals><goal>copy-dependencies</goal></goals>
+                            <configuration>
+                                <includeScope>runtime</includeScope>
+                                <outputDirectory>${project.build.directory}/lib</outputDirectory>
+                            </configuration>
+                        </execution>
+                    </executions>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-source-plugin</artifactId>
+                    <version>3.4.0</version>
+                    <executions>
+                        <execution><goals><goal>jar-no-fork</goal></goals></execution>
+                    </executions>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-javadoc-plugin</artifactId>
+                    <version>3.12.0</version>
+                    <configuration>
+                        <quiet>true</quiet>
+                        <doclint>none</doclint>
+                        <use>false</use>
+                        <detectOfflineLinks>false</detectOfflineLinks>
+                        <sourceFileExcludes>
+                            <!-- The SBE schema documents the generated flyweights. -->
+                            <exclude>io/grape/codecs/sbe/*coder.java</exclude>
+                        </sourceFileExcludes>
+                        <additionalJOptions>
+                            <option>-J-XX:TieredStopAtLevel=1</option>
+                            <option>-J-XX:+UseSerialGC</option>
+                        </additionalJOptions>
+                    </configuration>
+                    <executions>
+                        <execution><goals><goal>jar</goal></goals></execution>
+                    </executions>
+                </plugin>
                 <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
                 <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.2</version></plugin>
                 <plugin>
@@ -167,7 +221,6 @@
                     <artifactId>maven-compiler-plugin</artifactId>
                     <version>3.16.0</version>
                     <configuration>
-                        <fork>true</fork>
                         <showWarnings>true</showWarnings>
                         <parameters>true</parameters>
                         <compilerArgs>
@@ -178,7 +231,7 @@
                             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                             <arg>--should-stop=ifError=FLOW</arg>
                             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -XepOpt:NullAway:AnnotatedPackages=io.grape -XepOpt:NullAway:UnannotatedSubPackages=io.grape.codecs.sbe,io.grape.benchmarks -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF</arg>
-                            <!-- A compiler that lives for seconds: the optimising compiler would cost more than it gives (half the processor time). -->
+                            <!-- The -J options apply when a toolchain forks javac; .mvn/jvm.config covers the in-process compiler. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
                             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -242,10 +295,10 @@
                     </configuration>
                     <executions>
                         <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
-                        <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
+                        <execution><id>report</id><phase>${jacoco.check.phase}</phase><goals><goal>report</goal></goals></execution>
                         <execution>
                             <id>check</id>
-                            <phase>verify</phase>
+                            <phase>${jacoco.check.phase}</phase>
                             <goals><goal>check</goal></goals>
                             <configuration>
                                 <rules>
@@ -302,17 +355,61 @@
                 </plugin>
             </plugins>
         </pluginManagement>
-        <plugins>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId></plugin>
-            <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
-        </plugins>
     </build>
 
     <profiles>
         <profile>
-            <!-- Only a Maven on an older JDK has to look for one; the plugin has each module of a parallel build print a warning. -->
+            <!-- Adds the tests tagged "slow" to the quick suite. -->
+            <id>slow</id>
+            <properties>
+                <excludedGroups/>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Active in every build except the one that ./grape starts. -->
+            <id>standard</id>
+            <activation><property><name>!launcher</name></property></activation>
+            <build>
+                <plugins>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId></plugin>
+                    <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- The build that ./grape starts: jars only. It has its own output directory, so that a later
+                 "verify" cannot reuse classes that Error Prone has not checked. -->
+            <id>launcher</id>
+            <activation><property><name>launcher</name></property></activation>
+            <build>
+                <directory>${project.basedir}/target/launcher</directory>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <configuration>
+                                <compilerArgs combine.self="override">
+                                    <arg>--add-modules=jdk.incubator.vector</arg>
+                                </compilerArgs>
+                                <annotationProcessorPaths combine.self="override"/>
+                            </configuration>
+                        </plugin>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-dependency-plugin</artifactId>
+                            <executions>
+                                <execution><id>launcher-libraries</id><phase>package</phase></execution>
+                            </executions>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!-- Selects JDK 25 when Maven itself runs on an older JDK. -->
             <id>toolchain</id>
             <activation><jdk>(,25)</jdk></activation>
             <build>
@@ -322,9 +419,9 @@
             </build>
         </profile>
         <profile>
-            <!-- The formatter runs inside Maven's own JVM and reads Java 25; ./mvnw always starts Maven on 25. -->
+            <!-- The formatter runs in Maven's JVM and needs JDK 25, which ./mvnw selects. -->
             <id>format</id>
-            <activation><jdk>[25,)</jdk></activation>
+            <activation><jdk>[25,)</jdk><property><name>!launcher</name></property></activation>
             <build>
                 <plugins>
                     <plugin>

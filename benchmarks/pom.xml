@@ -11,7 +11,10 @@
     <artifactId>grape-benchmarks</artifactId>
     <name>Grape benchmarks</name>
     <properties>
-        <excludedGroups>slow</excludedGroups>
+        <!-- A development tool: not published. -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>
@@ -49,33 +52,7 @@
                     </annotationProcessorPaths>
                 </configuration>
             </plugin>
-            <plugin>
-                <!-- A runner needs target/grape-benchmarks-*.jar with target/lib beside it, as ./grape needs the node's. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>launcher-libraries</id>
-                        <phase>package</phase>
-                        <goals><goal>copy-dependencies</goal></goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                            <overWriteSnapshots>true</overWriteSnapshots>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- Every benchmark in its short form besides, which more than doubles the time of the build. -->
-            <id>slow</id>
-            <properties>
-                <excludedGroups/>
-            </properties>
-        </profile>
-    </profiles>
 </project>

@@ -17,7 +17,7 @@
     </dependencies>
     <build>
         <resources>
-            <!-- The schema is the public contract: it travels inside the jar. -->
+            <!-- The jar includes the schema, which defines the wire protocol. -->
             <resource><directory>src/main/sbe</directory><targetPath>io/grape/codecs</targetPath></resource>
         </resources>
         <plugins>
@@ -26,7 +26,7 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- For clients in other languages: the schema and the conformance kit, and no class. -->
+                        <!-- The schema and conformance frames without classes, for clients in other languages. -->
                         <id>schema</id>
                         <phase>package</phase>
                         <goals><goal>jar</goal></goals>
@@ -50,6 +50,7 @@
                             <includePluginDependencies>true</includePluginDependencies>
                             <includeProjectDependencies>false</includeProjectDependencies>
                             <arguments>
+                                <argument>-XX:TieredStopAtLevel=1</argument>
                                 <argument>--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</argument>
                                 <argument>-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe</argument>
                                 <argument>-Dsbe.target.language=Java</argument>
@@ -57,7 +58,7 @@
                                 <argument>-Dsbe.validation.warnings.fatal=true</argument>
                                 <argument>-Dsbe.java.generate.interfaces=true</argument>
                                 <argument>-Dsbe.generate.ir=false</argument>
-                                <!-- A value of a newer schema decodes to SBE_UNKNOWN instead of throwing. -->
+                                <!-- An enum value from a newer schema decodes to SBE_UNKNOWN instead of throwing. -->
                                 <argument>-Dsbe.decode.unknown.enum.values=true</argument>
                                 <argument>-cp</argument>
                                 <classpath/>

@@ -1,5 +1,9 @@
-# Three nodes, Prometheus and Grafana on one machine:  docker compose -f deploy/compose.yaml up --build
-# Not for production: all nodes share one machine, and nothing on their network is encrypted (docs/security.md).
+# Runs three nodes, Prometheus and Grafana on one machine. From the repository root:
+#
+#   ./mvnw package -DskipTests -pl node/cli -am
+#   docker compose -f deploy/compose.yaml up --build
+#
+# Not for production: all nodes share one machine, and their traffic is not encrypted (docs/security.md).
 x-node: &node
   build: { context: .., dockerfile: deploy/Dockerfile }
   image: grape

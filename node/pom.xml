@@ -19,7 +19,7 @@
         <module>cli</module>
     </modules>
     <properties>
-        <!-- No other module can be built meanwhile, and tests of clusters mostly wait. -->
+        <!-- Cluster tests spend much of their time waiting, so two JVMs run them in parallel. -->
         <forkCount>2</forkCount>
     </properties>
 </project>

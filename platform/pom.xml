@@ -11,8 +11,26 @@
     <artifactId>grape-platform</artifactId>
     <name>Grape platform</name>
     <description>Files, native memory, checksums, rate limiting and CPU affinity</description>
+    <properties>
+        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
+        <jacoco.check.phase>none</jacoco.check.phase>
+    </properties>
     <dependencies>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     </dependencies>
+    <build>
+        <plugins>
+            <plugin>
+                <!-- Shares test fixtures with the modules that depend on this one. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <goals><goal>test-jar</goal></goals>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
 </project>

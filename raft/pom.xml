@@ -21,7 +21,7 @@
     <build>
         <plugins>
             <plugin>
-                <!-- The simulator's tests record traces with package io.grape.raft.spec. -->
+                <!-- Shares test fixtures with the modules that depend on this one. -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
@@ -32,4 +32,14 @@
             </plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

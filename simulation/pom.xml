@@ -10,6 +10,12 @@
     </parent>
     <artifactId>grape-simulation</artifactId>
     <name>Grape simulation</name>
+    <properties>
+        <!-- A development tool: not published. -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
@@ -20,29 +26,22 @@
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-        <!-- Its recorder of traces for the specification, and the model checker. -->
-        <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>de.hhu.stups</groupId><artifactId>tlatools</artifactId><scope>test</scope></dependency>
     </dependencies>
     <build>
         <plugins>
-            <plugin>
-                <!-- ./grape runs target/grape-simulation.jar with target/lib beside it: the node and all it needs. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>launcher-libraries</id>
-                        <phase>package</phase>
-                        <goals><goal>copy-dependencies</goal></goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                            <overWriteSnapshots>true</overWriteSnapshots>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -16,10 +16,21 @@
         <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>net.openhft</groupId><artifactId>chronicle-map</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-        <!-- runs tests in processes with other vector widths -->
+        <!-- Runs the kernel tests in child JVMs with other SIMD widths. -->
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     </dependencies>
     <build>
+        <pluginManagement>
+            <plugins>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-javadoc-plugin</artifactId>
+                    <configuration>
+                        <additionalOptions>--add-modules=jdk.incubator.vector</additionalOptions>
+                    </configuration>
+                </plugin>
+            </plugins>
+        </pluginManagement>
         <plugins>
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
@@ -31,11 +42,21 @@
                         <goals><goal>exec</goal></goals>
                         <configuration>
                             <executable>${java.home}/bin/java</executable>
-                            <commandlineArgs>${grape.jvm.flags} -cp %classpath io.grape.vectors.id.IdMapClasses "${project.build.outputDirectory}"</commandlineArgs>
+                            <commandlineArgs>-XX:TieredStopAtLevel=1 ${grape.jvm.flags} -cp %classpath io.grape.vectors.id.IdMapClasses "${project.build.outputDirectory}"</commandlineArgs>
                         </configuration>
                     </execution>
                 </executions>
             </plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -1,12 +1,12 @@
-# Three nodes with a disk each:  kubectl apply -f deploy/kubernetes/grape.yaml
-# Between pods nothing is encrypted by Grape: use a network that does it, WireGuard for example (docs/security.md).
+# Three nodes, each with a persistent volume:  kubectl apply -f deploy/kubernetes/grape.yaml
+# Grape does not encrypt traffic between pods. Use an encrypted network such as WireGuard (docs/security.md).
 apiVersion: v1
 kind: Service
 metadata:
   name: grape
   labels: { app: grape }
 spec:
-  clusterIP: None # names for each pod
+  clusterIP: None # headless service: gives each pod a DNS name
   publishNotReadyAddresses: true # nodes must find each other before they are ready
   selector: { app: grape }
   ports:
@@ -18,7 +18,7 @@ kind: PodDisruptionBudget
 metadata:
   name: grape
 spec:
-  maxUnavailable: 1 # a majority stays
+  maxUnavailable: 1 # preserves the quorum
   selector: { matchLabels: { app: grape } }
 ---
 apiVersion: apps/v1
@@ -28,7 +28,7 @@ metadata:
 spec:
   serviceName: grape
   replicas: 3
-  podManagementPolicy: Parallel # a new cluster forms when every member was heard
+  podManagementPolicy: Parallel # bootstrapping requires all initial members to be running
   selector: { matchLabels: { app: grape } }
   template:
     metadata:
@@ -37,7 +37,7 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9410"
     spec:
-      # A service's own variables begin with GRAPE_ as well.
+      # Service link variables would start with GRAPE_, the prefix of configuration overrides.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext: { runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001 }
@@ -49,11 +49,10 @@ spec:
       containers:
         - name: grape
           image: grape
-          # The pod's number is the node's: grape-0, grape-1, grape-2.
+          # The node id is the pod ordinal: 0 for grape-0, and so on.
           command: ["/bin/sh", "-c"]
           args:
-            - GRAPE_NODE_ID=${HOSTNAME##*-} exec java $(sed '/^#/d' bin/jvm-flags | tr '\n' ' ')
-              -Xms192m -Xmn128m -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp 'lib/*' io.grape.cli.GrapeCli serve
+            - GRAPE_NODE_ID=${HOSTNAME##*-} exec /opt/grape/bin/grape serve
           env:
             - name: GRAPE_CLUSTER_MEMBERS
               value: '[{id: 0, endpoint: "grape-0.grape:9410"}, {id: 1, endpoint: "grape-1.grape:9410"}, {id: 2, endpoint: "grape-2.grape:9410"}]'
@@ -75,7 +74,7 @@ spec:
             periodSeconds: 5
           resources:
             requests: { cpu: "2", memory: 2Gi }
-            limits: { memory: 12Gi } # heap, and what of the mapped files should stay in memory
+            limits: { memory: 12Gi } # heap plus page cache for the memory-mapped files
           volumeMounts:
             - { name: data, mountPath: /var/lib/grape }
             - { name: aeron, mountPath: /dev/shm }

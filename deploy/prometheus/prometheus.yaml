@@ -1,4 +1,4 @@
-# What the Compose file starts Prometheus with.
+# Prometheus configuration for deploy/compose.yaml.
 global:
   scrape_interval: 10s
 rule_files:

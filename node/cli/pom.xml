@@ -13,13 +13,20 @@
     <description>The command line, file import and the demo</description>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId></dependency>
+        <!-- The aggregate coverage report includes direct dependencies only. -->
+        <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
         <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
         <dependency><groupId>io.jhdf</groupId><artifactId>jhdf</artifactId></dependency>
         <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
-        <!-- What most writers of Parquet compress with; Hardwood finds it on the class path. -->
+        <!-- The usual Parquet compression codec. Hardwood loads it from the class path. -->
         <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
@@ -37,23 +44,7 @@
             </resource>
         </resources>
         <plugins>
-            <plugin>
-                <!-- ./grape runs target/grape-cli.jar with target/lib beside it. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>launcher-libraries</id>
-                        <phase>package</phase>
-                        <goals><goal>copy-dependencies</goal></goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                            <overWriteSnapshots>true</overWriteSnapshots>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
         </plugins>
     </build>
     <profiles>
@@ -66,6 +57,84 @@
                 <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
+        </profile>
+        <profile>
+            <id>distribution</id>
+            <activation><property><name>!launcher</name></property></activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-assembly-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <phase>package</phase>
+                                <goals><goal>single</goal></goals>
+                                <configuration>
+                                    <descriptors><descriptor>src/assembly/distribution.xml</descriptor></descriptors>
+                                    <finalName>grape-${project.version}</finalName>
+                                    <appendAssemblyId>false</appendAssemblyId>
+                                    <attach>false</attach>
+                                    <tarLongFileMode>posix</tarLongFileMode>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>distribution-test</id>
+                                <phase>integration-test</phase>
+                                <goals><goal>test</goal></goals>
+                                <configuration>
+                                    <includes><include>**/*IT.java</include></includes>
+                                    <systemPropertyVariables>
+                                        <grape.version>${project.version}</grape.version>
+                                    </systemPropertyVariables>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- Checks platform and each node module separately, using the execution data of all their tests. -->
+            <id>aggregate-coverage</id>
+            <activation><property><name>!skipTests</name></property></activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.jacoco</groupId>
+                        <artifactId>jacoco-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>aggregate</id>
+                                <phase>post-integration-test</phase>
+                                <goals><goal>report-aggregate</goal></goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>check-coverage</id>
+                                <phase>verify</phase>
+                                <goals><goal>exec</goal></goals>
+                                <configuration>
+                                    <skip>${jacoco.skip}</skip>
+                                    <executable>${grape.root}/bin/check-coverage</executable>
+                                    <commandlineArgs>target/site/jacoco-aggregate/jacoco.csv ${jacoco.line.minimum} grape-platform grape-store grape-cluster grape-server grape-runtime</commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
     </profiles>
 </project>

@@ -11,6 +11,10 @@
     <artifactId>grape-cluster</artifactId>
     <name>Grape cluster</name>
     <description>The metadata group, membership, replica placement and shard migration</description>
+    <properties>
+        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
+        <jacoco.check.phase>none</jacoco.check.phase>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>

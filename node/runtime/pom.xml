@@ -11,6 +11,10 @@
     <artifactId>grape-runtime</artifactId>
     <name>Grape runtime</name>
     <description>Configuration, wiring and lifecycle of a node, and the embedded API</description>
+    <properties>
+        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
+        <jacoco.check.phase>none</jacoco.check.phase>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>

@@ -11,12 +11,17 @@
     <artifactId>grape-server</artifactId>
     <name>Grape server</name>
     <description>Aeron ingress, sessions, authorization and metrics</description>
+    <properties>
+        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
+        <jacoco.check.phase>none</jacoco.check.phase>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId></dependency>
+        <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
         <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId></dependency>

@@ -11,6 +11,10 @@
     <artifactId>grape-store</artifactId>
     <name>Grape store</name>
     <description>The replicated state machine: collections, queries and checkpoints</description>
+    <properties>
+        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
+        <jacoco.check.phase>none</jacoco.check.phase>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
@@ -36,4 +40,14 @@
             </plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

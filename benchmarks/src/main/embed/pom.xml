@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-    <!-- The libraries of EmbedGlosses; no module of the build, because they weigh 200 MB. Both are Apache-2.0. -->
+    <!-- Dependencies of EmbedGlosses (Apache-2.0). Kept out of the main build because they total 200 MB. -->
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.grape</groupId>
     <artifactId>grape-embed-glosses</artifactId>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-    <!-- The libraries of SOFAJRaft, a peer of bench replication; no module of the build, so that nothing of ours ever sees them. -->
+    <!-- SOFAJRaft, for comparison in "bench replication". Kept out of the main build to isolate its dependencies. -->
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.grape</groupId>
     <artifactId>grape-peer-jraft</artifactId>

@@ -29,7 +29,7 @@ public final class NodeProgram {
                 : List.of(
                         "/usr/bin/env",
                         "GRAPE_BUILD=off",
-                        "GRAPE_BENCH_NODE=" + (main.equals(GrapeCli.class) ? "" : main.getName()),
+                        "GRAPE_MAIN_CLASS=" + (main.equals(GrapeCli.class) ? "" : main.getName()),
                         "GRAPE_JAVA_OPTS=" + String.join(" ", options),
                         launcher.toString());
     }

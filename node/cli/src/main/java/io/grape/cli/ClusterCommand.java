@@ -45,11 +45,11 @@ final class ClusterCommand implements Runnable {
 
     /** Where the cluster lives. */
     static final class Place {
-        @Option(names = "--directory", paramLabel = "DIR", description = "Of the cluster. Default: .grape/cluster")
+        @Option(names = "--directory", paramLabel = "DIR", description = "Cluster directory. Default: ~/.grape/cluster (.grape/cluster in a source checkout)")
         private @Nullable Path directory;
 
         Path path() {
-            return directory == null ? Home.directory().resolve(".grape/cluster") : directory.toAbsolutePath();
+            return directory == null ? Home.workDirectory().resolve("cluster") : directory.toAbsolutePath();
         }
     }
 

@@ -45,7 +45,7 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Where the nodes' files go. Default: a new directory under .grape")
+            description = "Directory for node data and logs. Default: a new directory under ~/.grape (.grape in a source checkout)")
     private @Nullable Path directory;
 
     @Override
@@ -60,7 +60,7 @@ final class DemoCommand implements Callable<Integer> {
                 wordFile != null ? wordFile : home.resolve("data/glove-20k.gvec"),
                 directory != null
                         ? directory.toAbsolutePath()
-                        : home.resolve(".grape/demo-" + ProcessHandle.current().pid()),
+                        : Home.workDirectory().resolve("demo-" + ProcessHandle.current().pid()),
                 syncPolicy,
                 GrapeCli.class.getName(),
                 keep,

@@ -10,4 +10,9 @@ final class Home {
     static Path directory() {
         return Path.of(System.getProperty("grape.home", ".")).toAbsolutePath().normalize();
     }
+
+    /** Returns the directory for the files of the demo and local clusters. The installation itself may be read-only. */
+    static Path workDirectory() {
+        return Path.of(System.getProperty("grape.work.dir", ".grape")).toAbsolutePath().normalize();
+    }
 }

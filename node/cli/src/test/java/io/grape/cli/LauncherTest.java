@@ -8,8 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,15 +28,15 @@ class LauncherTest {
     void copyTheLauncher() throws IOException {
         root = Files.createDirectories(directory.resolve("a root"));
         copy("grape");
+        copy("bin/grape");
         copy("bin/find-jdk");
         copy("bin/jvm-flags");
-        Files.createDirectories(root.resolve("node/src/main"));
+        Files.createDirectories(root.resolve("node/store/src/main"));
         Files.writeString(root.resolve("pom.xml"), "<project/>");
         Files.writeString(root.resolve("node/pom.xml"), "<project/>");
         script("mvnw", """
                 echo "$@" >> builds
-                mkdir -p simulation/target/lib benchmarks/target/lib
-                touch simulation/target/grape-simulation-0.1.0.jar benchmarks/target/grape-benchmarks-0.1.0.jar
+                mkdir -p node/cli/target/launcher simulation/target/launcher
                 """);
         jdk = directory.resolve("jdk");
         Files.createDirectories(jdk.resolve("bin"));
@@ -49,19 +47,8 @@ class LauncherTest {
                 "for argument; do echo \"<$argument>\"; done\nexit " + EXIT_CODE_OF_JAVA + "\n");
     }
 
-    @Test
-    void theFlagsAreThoseOfTheBuild() throws IOException {
-        Matcher inPom = Pattern.compile("<grape.jvm.flags>(.*)</grape.jvm.flags>")
-                .matcher(Files.readString(Repository.root().resolve("pom.xml")));
-        assertThat(inPom.find()).isTrue();
-        List<String> flags = Files.readAllLines(Repository.root().resolve("bin/jvm-flags")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .toList();
-        assertThat(flags).containsExactly(inPom.group(1).split(" "));
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"grape", "mvnw", "bin/find-jdk", "bin/fetch-data"})
+    @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/check-coverage", "bin/find-jdk", "bin/fetch-data"})
     void everyScriptIsAcceptedByThePosixShell(String script) throws Exception {
         assertThat(execute(List.of("sh", "-n", Repository.root().resolve(script).toString()), directory))
                 .isEqualTo(new Outcome(0, ""));
@@ -73,8 +60,7 @@ class LauncherTest {
 
         assertThat(outcome.exitCode()).isEqualTo(EXIT_CODE_OF_JAVA);
         assertThat(outcome.output())
-                .contains("<--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED>\n")
-                .contains("<--add-modules=jdk.incubator.vector>")
+                .contains("<@" + root.resolve("bin/jvm-flags") + ">\n")
                 .contains("<-Xmx512m>\n")
                 .contains("<-Dgrape.home=" + root + ">\n")
                 .endsWith("<io.grape.cli.GrapeCli>\n<get>\n<--collection>\n<two words>\n<*>\n");
@@ -84,9 +70,9 @@ class LauncherTest {
     void itBuildsOnceAndAgainWhenASourceIsNewer() throws Exception {
         launch(root.resolve("grape"), "--version");
         launch(root.resolve("grape"), "--version");
-        assertThat(builds()).hasSize(1).first().asString().contains("-pl simulation -am package");
+        assertThat(builds()).hasSize(1).first().asString().contains("-pl node/cli -am package");
 
-        Path source = Files.writeString(root.resolve("node/src/main/New.java"), "class New {}");
+        Path source = Files.writeString(root.resolve("node/store/src/main/New.java"), "class New {}");
         Files.setLastModifiedTime(
                 source, java.nio.file.attribute.FileTime.fromMillis(System.currentTimeMillis() + 10_000));
         launch(root.resolve("grape"), "--version");
@@ -94,28 +80,19 @@ class LauncherTest {
     }
 
     @Test
-    void aBuildIsFollowedByTheRecordingOfAStartAndLaterStartsUseIt() throws Exception {
-        executable(
-                jdk.resolve("bin/java"),
-                "for argument; do case $argument in -XX:AOTCacheOutput=*) touch \"${argument#*=}\";; esac; done\n"
-                        + "for argument; do echo \"<$argument>\"; done\n");
-        Path cache = root.resolve("simulation/target/grape.aot");
-        assertThat(launch(root.resolve("grape"), "--version").output())
-                .contains("<-XX:AOTCache=" + cache + ">\n")
-                .doesNotContain("<train>");
-        assertThat(root.resolve("simulation/target/grape-aot.log")).content().contains("<train>");
-        Files.delete(cache);
-        assertThat(launch(root.resolve("grape"), "--version").output()).doesNotContain("AOT");
+    void simulateBuildsAndRunsTheSimulationModule() throws Exception {
+        assertThat(launch(root.resolve("grape"), "simulate").output()).contains("simulation/target/launcher/*:");
+        assertThat(builds()).singleElement().asString().contains("-pl simulation -am package");
     }
 
     @Test
     void benchmarksHaveABuildAndLibrariesOfTheirOwn() throws Exception {
         String output = launch(root.resolve("grape"), "bench", "micro").output();
-        assertThat(builds()).singleElement().asString().contains("-pl simulation,benchmarks -am package");
-        assertThat(output).contains("grape-benchmarks-0.1.0.jar:");
+        assertThat(builds()).singleElement().asString().contains("-pl benchmarks -am package");
+        assertThat(output).contains("benchmarks/target/launcher/*:");
         assertThat(launch(root.resolve("grape"), "serve").output())
                 .as("the nodes that are measured")
-                .contains("grape-simulation-0.1.0.jar:");
+                .contains("node/cli/target/launcher/*:");
         assertThat(builds()).hasSize(1);
     }
 
@@ -125,9 +102,9 @@ class LauncherTest {
         String usual = launch(root.resolve("grape"), "serve").output();
 
         Outcome own = execute(
-                List.of("env", "GRAPE_BENCH_NODE=a.Node", root.resolve("grape").toString(), "serve"), directory);
+                List.of("env", "GRAPE_MAIN_CLASS=a.Node", root.resolve("grape").toString(), "serve"), directory);
 
-        Path jar = root.resolve("benchmarks/target/grape-benchmarks-0.1.0.jar");
+        Path jar = root.resolve("benchmarks/target/launcher/*");
         assertThat(own.output())
                 .contains("<a.Node>")
                 .isEqualTo(usual.replace(">\n<io.grape.cli.GrapeCli>", ":" + jar + ">\n<a.Node>"));

@@ -69,10 +69,9 @@ class DeployFilesTest {
     @Test
     void theImageIsMadeOfWhatTheBuildLeaves() throws IOException {
         String dockerfile = Files.readString(DEPLOY.resolve("Dockerfile"));
-        assertThat(dockerfile).contains("io.grape.cli.GrapeCli", "bin/jvm-flags", "simulation/target/lib");
-        assertThat(Path.of("../../bin/jvm-flags")).exists();
-        assertThat(Files.readString(Path.of("../../simulation/pom.xml")))
-                .contains("<artifactId>grape-simulation</artifactId>");
+        assertThat(dockerfile).contains("COPY node/cli/target/grape-*.tar.gz", "ENTRYPOINT [\"/opt/grape/bin/grape\"]");
+        assertThat(DEPLOY.resolveSibling(".dockerignore")).content().contains("!node/cli/target/grape-*.tar.gz");
+        assertThat(DEPLOY.resolve("kubernetes/grape.yaml")).content().contains("/opt/grape/bin/grape serve");
     }
 
     private static List<Path> files(String... endings) throws IOException {
