@@ -96,17 +96,6 @@ public final class ShardRouter {
                 .toArray();
     }
 
-    /** Remembers who leads a group: a hint, which changes no epoch and nothing else of the table. */
-    public void noteLeader(int groupId, int nodeId) {
-        ShardTable held;
-        do {
-            held = table;
-            if (held.leaderOf(groupId) == nodeId) {
-                return;
-            }
-        } while (!TABLE.compareAndSet(this, held, held.withLeader(groupId, nodeId)));
-    }
-
     private static VarHandle tableHandle() {
         try {
             return MethodHandles.lookup().findVarHandle(ShardRouter.class, "table", ShardTable.class);

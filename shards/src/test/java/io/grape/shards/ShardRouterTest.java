@@ -37,18 +37,6 @@ class ShardRouterTest {
     }
 
     @Test
-    void aNotedLeaderSurvivesUntilANewerTableSaysOtherwise() {
-        ShardRouter router = new ShardRouter(first);
-        router.noteLeader(0, 9);
-        router.noteLeader(0, 9);
-        router.noteLeader(40, 9);
-        assertThat(router.table().leaderOf(0)).isEqualTo(9);
-        assertThat(router.table().epoch()).isEqualTo(first.epoch());
-        router.install(first.withOwner(0, 1));
-        assertThat(router.table().leaderOf(0)).isEqualTo(1);
-    }
-
-    @Test
     void theNewestWinsHoweverRepliesOvertakeEachOther() throws Exception {
         List<ShardTable> tables = new ArrayList<>(List.of(first));
         for (int i = 0; i < 500; i++) {

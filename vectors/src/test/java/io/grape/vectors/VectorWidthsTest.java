@@ -61,7 +61,7 @@ class VectorWidthsTest {
             LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                     .selectors(
                             selectClass("io.grape.vectors.kernel.KernelProperty"),
-                            selectClass("io.grape.vectors.kernel.ByteKernelProperty"),
+                            selectClass("io.grape.vectors.kernel.FastScanProperty"),
                             selectClass("io.grape.vectors.graph.CodeScanProperty"),
                             selectMethod(GraphSearchTest.class, "realWordVectorsAreFoundToo"))
                     .build();

@@ -318,10 +318,6 @@ final class ChaosClient implements Runnable {
         return ledger;
     }
 
-    long resends() {
-        return client.resends();
-    }
-
     void close() {
         client.close();
     }

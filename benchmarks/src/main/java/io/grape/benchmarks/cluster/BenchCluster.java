@@ -229,18 +229,6 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Kills a node and starts it again on an empty disk. */
-    public void wipe(int node) throws IOException {
-        cluster.kill(node);
-        Directories.remove(cluster.dataDirectory(node));
-        cluster.start(node);
-    }
-
-    /** Waits until all nodes have applied the same, and compares their state. */
-    public void awaitSameState(GrapeClient client) {
-        new ClusterWatch(cluster, client).awaitSameState(PATIENCE);
-    }
-
     /**
      * Waits until every point of every node is in a graph: to build them takes all processors. A follower may not have applied the last
      * points yet, so they are complete when none has waited for a second.
@@ -262,17 +250,6 @@ public final class BenchCluster implements AutoCloseable {
             }
         });
         return busyNs[0];
-    }
-
-    /** Waits until a node has applied so much of a group. */
-    public void awaitApplied(GrapeClient client, int node, int groupId, long index) {
-        Await.until(
-                "node " + node + " at " + index + " of group " + groupId,
-                PATIENCE,
-                () -> new ClusterWatch(cluster, client)
-                        .status(node, groupId)
-                        .filter(status -> status.appliedIndex() >= index)
-                        .isPresent());
     }
 
     /** Returns what the system counts of all processes together. */

@@ -34,7 +34,6 @@ final class AppendEntriesHandler {
         long prevLogIndex = append.prevLogIndex();
         int leader = append.sourceNodeId();
         if (!holds(prevLogIndex, append.prevLogTerm())) {
-            state.counters.conflicts++;
             conflict(prevLogIndex, append, out);
             return;
         }

@@ -58,7 +58,6 @@ final class LeadershipTransfer {
 
     private void ask(@Nullable Progress peer, RaftOutput out) {
         if (peer != null) {
-            state.counters.transfers++;
             publisher.timeoutNow(out.sendNow(), peer.nodeId());
         }
     }

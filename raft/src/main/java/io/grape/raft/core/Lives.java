@@ -162,11 +162,7 @@ final class Lives {
             unsettled = 0;
         }
         boolean settled = (unsettled & bit(slot)) == 0;
-        if (!state.rules.mayHear(settled)) {
-            state.counters.unheardLives++;
-            return false;
-        }
-        return true;
+        return state.rules.mayHear(settled);
     }
 
     private static long bit(int slot) {

@@ -8,16 +8,13 @@ public final class RaftCounters {
     long foreign;
     long stale;
     long sticky;
-    long conflicts;
     long commitConflicts;
     long retransmits;
     long staleDurableAcks;
     long elections;
     long oldIncarnations;
     long otherDisks;
-    long unheardLives;
     long votesWithheld;
-    long transfers;
     long snapshotsInstalled;
 
     RaftCounters() {}
@@ -40,11 +37,6 @@ public final class RaftCounters {
     /** Returns vote requests ignored because a leader is alive (thesis, section 4.2.3). */
     public long sticky() {
         return sticky;
-    }
-
-    /** Returns appends refused because the previous entry was absent or of another term. */
-    public long conflicts() {
-        return conflicts;
     }
 
     /** Returns appends that contradict a committed entry; anything but 0 is a defect or a lost disk. */
@@ -77,19 +69,9 @@ public final class RaftCounters {
         return otherDisks;
     }
 
-    /** Returns messages dropped because the life that sent them was not yet remembered durably; they are repeated. */
-    public long unheardLives() {
-        return unheardLives;
-    }
-
     /** Returns vote requests left unanswered because this replica may not vote: its disk is new, or lost something. */
     public long votesWithheld() {
         return votesWithheld;
-    }
-
-    /** Returns how often this replica asked another one to take over. */
-    public long transfers() {
-        return transfers;
     }
 
     /** Returns snapshots installed here. */

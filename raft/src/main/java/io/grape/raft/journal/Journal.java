@@ -267,16 +267,6 @@ public final class Journal implements AutoCloseable {
         return writer.forcedPosition();
     }
 
-    /**
-     * Returns whether a written batch is not forced yet. Under {@link SyncPolicy#FORCE} a pipeline that flushes only when this
-     * is false has one batch in flight: recovery can then always tell the torn tail of a power cut from damage. With several,
-     * a later one may reach the disk before an earlier one, and recovery refuses what it cannot tell apart. Any thread.
-     */
-    @HotPath
-    public boolean hasUnforced() {
-        return writer.forcedPosition() < writer.writtenPosition();
-    }
-
     /** Returns whether a whole segment was written since the last force. Any thread. */
     boolean hasUnforcedSegment() {
         return segments.sequenceOf(writer.forcedPosition()) < segments.sequenceOf(writer.writtenPosition() - 1);

@@ -1,7 +1,6 @@
 package io.grape.raft.journal;
 
 import io.grape.raft.journal.segment.AppendBackEnd;
-import java.util.Locale;
 
 /** How batches get into segment files. */
 public enum JournalBackEnd {
@@ -15,10 +14,5 @@ public enum JournalBackEnd {
             case WRITE -> new AppendBackEnd.PositionalWrite();
             case MAPPED -> new AppendBackEnd.MappedStore();
         };
-    }
-
-    /** Returns the name used in configuration, metrics and benchmarks. */
-    public String configName() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

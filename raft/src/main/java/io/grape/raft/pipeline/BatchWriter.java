@@ -73,12 +73,6 @@ final class BatchWriter {
         return storageFull || journal.admission() != ErrorCode.OK;
     }
 
-    /** Tells whether anything is staged. */
-    @HotPath
-    boolean hasStaged() {
-        return journal.hasStaged();
-    }
-
     /** Tells whether something is staged, and no force is running that it could wait for. */
     @HotPath
     boolean writesAtOnce() {

@@ -93,11 +93,6 @@ public final class Bytes {
         }
     }
 
-    /** Returns where the next field is. */
-    public int position() {
-        return at;
-    }
-
     private void require(int bytes) {
         if (bytes > end - at) {
             throw new IllegalArgumentException("ends at offset " + end + ", within a field at " + at);

@@ -60,22 +60,6 @@ public final class RowDigest {
         low += rowLow;
     }
 
-    /** Takes the row that was begun out again. */
-    @HotPath
-    public void remove() {
-        rows--;
-        high -= rowHigh;
-        low -= rowLow;
-    }
-
-    /** Forgets every row. */
-    @HotPath
-    public void clear() {
-        rows = 0;
-        high = 0;
-        low = 0;
-    }
-
     /** Returns what the rows come to. */
     public ContentDigest digest() {
         return new ContentDigest(rows, high, low);

@@ -1,12 +1,9 @@
 package io.grape.shards.planner;
 
 import io.grape.shards.table.Placement;
-import java.util.ArrayList;
 import java.util.Formatter;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * What to do, why, and what it brings.
@@ -45,20 +42,6 @@ public record Plan(
     /** Returns the bytes that all moves send. */
     public long bytes() {
         return moves.stream().mapToLong(Move::bytes).sum();
-    }
-
-    /** Returns the moves to begin with: the first ones, of as many units as may be moving at a time. */
-    public List<Move> firstMoves() {
-        int most = limits.maxMoving(after.units());
-        Set<Integer> moving = new HashSet<>();
-        List<Move> first = new ArrayList<>();
-        for (Move move : moves) {
-            if (moving.contains(move.unit()) || moving.size() < most) {
-                moving.add(move.unit());
-                first.add(move);
-            }
-        }
-        return first;
     }
 
     /** Returns whether even the best placement leaves the hottest node above the goal. */

@@ -32,13 +32,6 @@ public final class Placement {
         this.slots = slots.clone();
     }
 
-    /** A placement in which every slot is vacant. */
-    public static Placement vacant(int units, int replicationFactor) {
-        int[] slots = new int[units * replicationFactor];
-        Arrays.fill(slots, VACANT);
-        return new Placement(replicationFactor, slots);
-    }
-
     /** Returns the number of units. */
     public int units() {
         return slots.length / replicationFactor;

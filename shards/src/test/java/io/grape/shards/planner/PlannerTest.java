@@ -62,7 +62,6 @@ class PlannerTest {
         UnitStats stats = new UnitStats(loads, bytes);
         Plan plan = Planner.plan(new PlanRequest(topology(5), TableFill.fill(topology(4), 100, 3), stats, LIMITS));
         assertThat(plan.bytes()).isEqualTo(60_000_000);
-        assertThat(plan.firstMoves()).hasSize(5);
         assertThat(plan.explain())
                 .contains("replicas  100.00 % ->   0.00 %")
                 .contains("moves: 60 of 60,000,000 bytes, 5 units at a time")

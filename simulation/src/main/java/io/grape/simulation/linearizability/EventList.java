@@ -68,11 +68,6 @@ final class EventList {
         return next[event];
     }
 
-    /** Returns what stands after the last event. */
-    int end() {
-        return head;
-    }
-
     boolean isCall(int event) {
         return event < operations;
     }

@@ -120,11 +120,6 @@ public final class SimClient {
                 .toList();
     }
 
-    /** Returns the client's address. */
-    public int address() {
-        return address;
-    }
-
     /** A packet has come. */
     public void arrived(byte[] bytes) {
         network.arrived(bytes);
@@ -342,11 +337,6 @@ public final class SimClient {
     /** Returns the requests without an outcome. */
     public int inFlight() {
         return inFlight;
-    }
-
-    /** Returns how often a request was sent again. */
-    public long resends() {
-        return core.resends();
     }
 
     /** Notes what a read showed of a point. */

@@ -30,7 +30,6 @@ public final class VirtualDisk implements FileOps {
     private boolean isFull;
     private boolean failsNextForce;
     private boolean forgetsForces;
-    private long forces;
 
     /**
      * @param capacityBytes in all
@@ -70,7 +69,6 @@ public final class VirtualDisk implements FileOps {
     }
 
     boolean mustFailForce() {
-        forces++;
         boolean fails = failsNextForce;
         failsNextForce = false;
         return fails;
@@ -133,11 +131,6 @@ public final class VirtualDisk implements FileOps {
     /** Returns whether a flipped bit is still there. */
     public boolean isDamaged() {
         return files.values().stream().anyMatch(VirtualFile::isDamaged);
-    }
-
-    /** Returns how often a force was asked for. */
-    public long forces() {
-        return forces;
     }
 
     @Override

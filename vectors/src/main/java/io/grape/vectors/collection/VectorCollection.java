@@ -2,7 +2,6 @@ package io.grape.vectors.collection;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.GraphIndexer;
-import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
@@ -205,11 +204,6 @@ public final class VectorCollection implements AutoCloseable {
     /** A search for one thread, to be used again and again; close it when done. */
     public Searcher newSearcher() {
         return store.newSearcher();
-    }
-
-    /** A look-up for one thread, to be used again and again; close it when done. */
-    public PointReader newReader() {
-        return store.newReader();
     }
 
     /** The points alone. */

@@ -45,7 +45,6 @@ final class BeamSearch implements AutoCloseable {
     private long[] beam = {};
 
     private int beamCount;
-    private int expandedCount;
     private int searchBound;
     private int searchWidth;
     private int anchor = 1;
@@ -133,7 +132,6 @@ final class BeamSearch implements AutoCloseable {
                 break;
             }
             beam[next] = best | EXPANDED;
-            expandedCount++;
             int count = collect(Integer.MAX_VALUE - ((int) best >>> 1), searchBound);
             readAhead(next + 1);
             next = Math.min(next + 1, offerAll(count, width));
@@ -343,7 +341,6 @@ final class BeamSearch implements AutoCloseable {
         }
         touchedCount = 0;
         beamCount = 0;
-        expandedCount = 0;
         int words = (bound >>> 6) + 1;
         if (visited.length < words) {
             visited = new long[Math.max(words, 2 * visited.length)];
@@ -378,11 +375,6 @@ final class BeamSearch implements AutoCloseable {
     /** What was read ahead, so that reading it is not left out. */
     int ahead() {
         return ahead;
-    }
-
-    /** Nodes expanded by the last run. */
-    int expandedCount() {
-        return expandedCount;
     }
 
     @Override

@@ -94,11 +94,6 @@ public final class GraphSearcher implements AutoCloseable {
         return search.estimate(i);
     }
 
-    /** Nodes that the last search expanded. */
-    public int expandedCount() {
-        return search.expandedCount();
-    }
-
     @Override
     public void close() {
         search.close();

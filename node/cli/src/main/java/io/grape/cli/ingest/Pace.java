@@ -28,10 +28,6 @@ final class Pace {
         pointsPerSecond = newPointsPerSecond;
     }
 
-    double rate() {
-        return pointsPerSecond;
-    }
-
     /** Returns how long to wait before these points may go, nanoseconds, and counts them as gone. */
     long reserve(int points) {
         long now = clock.nanoTime();

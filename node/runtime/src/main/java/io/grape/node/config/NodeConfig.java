@@ -119,12 +119,6 @@ public record NodeConfig(
                 nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, index, other);
     }
 
-    /** Returns the same with other groups. */
-    public NodeConfig withGroups(GroupSettings other) {
-        return new NodeConfig(
-                nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, other, index, operation);
-    }
-
     /** Returns the same with other graphs. */
     public NodeConfig withIndex(IndexSettings other) {
         return new NodeConfig(

@@ -25,9 +25,4 @@ public record OperationSettings(HttpSettings http, SecuritySettings security, Ba
     public static OperationSettings embedded() {
         return new OperationSettings(HttpSettings.none());
     }
-
-    /** Returns what a node is given that is a process of its own: a server on loopback. */
-    public static OperationSettings served() {
-        return new OperationSettings(HttpSettings.defaults());
-    }
 }

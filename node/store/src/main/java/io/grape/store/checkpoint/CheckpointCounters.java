@@ -6,7 +6,6 @@ public final class CheckpointCounters {
     private volatile long failed;
     private volatile long lastIndex;
     private volatile long lastDurationNs;
-    private volatile long lastStallNs;
     private volatile long maxStallNs;
     private volatile long manifestBytes;
     private volatile long installed;
@@ -41,11 +40,6 @@ public final class CheckpointCounters {
     /** Returns how long the newest took from capture to durable, nanoseconds. */
     public long lastDurationNs() {
         return lastDurationNs;
-    }
-
-    /** Returns how long the apply thread stood still for the newest, nanoseconds. */
-    public long lastStallNs() {
-        return lastStallNs;
     }
 
     /** Returns the longest such stall, nanoseconds. */
@@ -144,7 +138,6 @@ public final class CheckpointCounters {
     }
 
     void captured(long stallNs) {
-        lastStallNs = stallNs;
         maxStallNs = Math.max(maxStallNs, stallNs);
     }
 

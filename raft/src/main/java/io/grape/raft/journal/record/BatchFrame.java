@@ -57,11 +57,6 @@ public final class BatchFrame {
         return buffer;
     }
 
-    /** Returns the longest frame in bytes. */
-    public int capacity() {
-        return buffer.capacity();
-    }
-
     /** Returns the number of records staged. */
     public int records() {
         return records;

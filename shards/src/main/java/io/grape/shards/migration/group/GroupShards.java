@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -402,20 +401,5 @@ public final class GroupShards {
     /** Returns everything that a coordinator asks for. */
     public ShardViews views(int shard) {
         return new ShardViews(source(shard), destination(shard), cursor(shard));
-    }
-
-    /** Returns the shards that are on their way, out or in, or whose rows wait to be deleted. */
-    public Set<Integer> moving() {
-        Set<Integer> moving = new TreeSet<>(sources.keySet());
-        moving.addAll(destinations.keySet());
-        return moving;
-    }
-
-    /** Returns the migration that a shard is on its way for, out or in, or 0. */
-    public long migrationOf(int shard) {
-        SourceShard source = sources.get(shard);
-        DestinationShard destination = destinations.get(shard);
-        long out = source == null ? 0 : source.holding().exporting();
-        return out != 0 || destination == null ? out : destination.holding().staging();
     }
 }

@@ -1,5 +1,5 @@
 /**
- * What clients did to points and what they were told: a history, recorded, written down and read back.
+ * What clients did to points and what they were told.
  *
  * <p>An operation concerns one point. A batch is recorded as one operation for each of its points, with the same times and
  * the same version; a search as one read for each point about which it says something: the points among its hits, and,

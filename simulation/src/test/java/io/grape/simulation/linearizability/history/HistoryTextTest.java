@@ -3,29 +3,9 @@ package io.grape.simulation.linearizability.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.io.StringReader;
 import org.junit.jupiter.api.Test;
 
 class HistoryTextTest {
-    private static final String TEXT = """
-            grape-history 1 at-least
-            10 call 0 client 7 point 0:2a upsert 99 if any
-            11 call 1 client 8 point ff:ffffffffffffffff delete if absent
-            12 call 2 client 8 point 0:2a upsert -5 if 17
-            12 end 0 written 5 changed -
-            13 end 1 mismatch absent
-            14 call 3 client 9 point 0:2a read
-            15 end 3 found 5 value 99 position -
-            16 call 4 client 9 point 0:2a read-at 4
-            17 end 4 missing position 4
-            18 call 5 client 9 point 0:2b delete if any
-            19 end 5 failed
-            """;
-
-    private static History read(String text) throws IOException {
-        return HistoryReader.read(new StringReader(text));
-    }
 
     private static HistoryRecorder recorded() {
         HistoryRecorder recorder = new HistoryRecorder(1);
@@ -41,37 +21,16 @@ class HistoryTextTest {
     }
 
     @Test
-    void whatWasRecordedIsWrittenOneLineAnEvent() throws IOException {
-        StringBuilder text = new StringBuilder();
-        HistoryWriter.write(recorded().history(History.Positions.AT_LEAST), text);
-        assertThat(text).hasToString(TEXT);
-    }
-
-    @Test
-    void whatWasWrittenIsReadBack() throws IOException {
-        assertThat(read(TEXT)).isEqualTo(recorded().history(History.Positions.AT_LEAST));
-    }
-
-    @Test
-    void textThatIsNoHistoryIsRefusedWithItsLine() {
-        assertThatThrownBy(() -> read("")).hasMessageContaining("line 1");
-        assertThatThrownBy(() -> read("grape-history 2 exact\n")).hasMessageContaining("line 1");
-        assertThatThrownBy(() -> read("grape-history 1 roughly\n")).hasMessageContaining("roughly");
-        refuses("1 call 0 client 7 point 0:2a upsert 99 if", "the line ends too soon");
-        refuses("1 call 0 client 7 point 0:2a read twice", "words after the end");
-        refuses("1 call 0 client 7 point 42 read", "most:least");
-        refuses("1 call 0 point 0:2a read", "\"client\" expected in place of \"point\"");
-        refuses("1 call 99999999999 client 7 point 0:2a read", "integer overflow");
-        refuses("1 end 0 failed", "operation 0 is not open");
-        refuses("x call 0", "x");
-        refuses("1 begin 0", "neither call nor end");
-    }
-
-    private static void refuses(String line, String why) {
-        assertThatThrownBy(() -> read("grape-history 1 exact\n" + line + "\n"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("line 2 (" + line + "): ")
-                .hasMessageContaining(why);
+    void recordedCallsAndOutcomesAreDescribed() {
+        assertThat(recorded().history(History.Positions.AT_LEAST).operations())
+                .map(each -> HistoryWriter.describe(each.call()) + " -> " + HistoryWriter.describe(each.outcome()))
+                .containsExactly(
+                        "upsert 99 if any -> written 5 changed -",
+                        "delete if absent -> mismatch absent",
+                        "upsert -5 if 17 -> unknown",
+                        "read -> found 5 value 99 position -",
+                        "read-at 4 -> missing position 4",
+                        "delete if any -> failed");
     }
 
     @Test

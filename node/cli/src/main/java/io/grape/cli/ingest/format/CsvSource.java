@@ -188,11 +188,6 @@ final class CsvSource implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return -1;
-    }
-
-    @Override
     public double fraction() {
         return input.fraction();
     }

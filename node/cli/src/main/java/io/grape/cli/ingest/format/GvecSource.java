@@ -40,11 +40,6 @@ final class GvecSource implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return file.count();
-    }
-
-    @Override
     public double fraction() {
         return row / (double) file.count();
     }

@@ -147,11 +147,6 @@ final class Hdf5Source implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return rows;
-    }
-
-    @Override
     public double fraction() {
         return rows == 0 ? 1 : row / (double) rows;
     }

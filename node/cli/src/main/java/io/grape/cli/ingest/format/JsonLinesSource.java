@@ -158,11 +158,6 @@ final class JsonLinesSource implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return -1;
-    }
-
-    @Override
     public double fraction() {
         return input.fraction();
     }

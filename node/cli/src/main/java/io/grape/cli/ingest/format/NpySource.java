@@ -44,11 +44,6 @@ final class NpySource implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return header.rows();
-    }
-
-    @Override
     public double fraction() {
         return header.rows() == 0 ? 1 : row / (double) header.rows();
     }

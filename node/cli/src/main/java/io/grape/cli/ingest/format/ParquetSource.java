@@ -206,11 +206,6 @@ final class ParquetSource implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return rows;
-    }
-
-    @Override
     public double fraction() {
         return rows == 0 ? 1 : row / (double) rows;
     }

@@ -23,9 +23,6 @@ public interface RowSource extends AutoCloseable {
      */
     void skip(long count) throws IOException;
 
-    /** Returns how many rows there are, or -1 where only reading them would tell. */
-    long rowCount();
-
     /** Returns how far the reading is, from 0 to 1. */
     double fraction();
 

@@ -99,11 +99,6 @@ final class VecsSource implements RowSource {
     }
 
     @Override
-    public long rowCount() {
-        return rowCount;
-    }
-
-    @Override
     public double fraction() {
         return row / (double) rowCount;
     }

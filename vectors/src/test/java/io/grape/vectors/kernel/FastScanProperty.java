@@ -10,7 +10,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /** Kernels of whole numbers must give the numbers of the scalar reference, not nearly those. */
-class ByteKernelProperty {
+class FastScanProperty {
     private static final int BLOCKS = 3;
 
     @Property(tries = 60)
