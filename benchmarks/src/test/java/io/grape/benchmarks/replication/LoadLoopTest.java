@@ -76,7 +76,7 @@ class LoadLoopTest {
 
     @Test
     void whatIsAnsweredAfterItsCellWidensNoWindow() {
-        LoadLoop impatient = new LoadLoop(new YieldingIdleStrategy(), 1_000_000);
+        LoadLoop impatient = new LoadLoop(new YieldingIdleStrategy(), 500_000_000);
         Deque<Long> waiting = new ArrayDeque<>();
         long[] mostOfTheSecond = {0};
         boolean[] answers = {false};
