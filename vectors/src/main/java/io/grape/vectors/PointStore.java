@@ -2,8 +2,10 @@ package io.grape.vectors;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.id.IdMapOpener;
+import io.grape.vectors.id.LiveRows;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.kernel.DistanceKernel;
@@ -18,6 +20,7 @@ import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.Segment;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
+import io.grape.vectors.unindexed.TailCodes;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -117,7 +120,7 @@ public final class PointStore implements AutoCloseable {
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
-            rows = config.newRows(budget);
+            rows = new RowTable(config.directory(), config.layout(), config.payloadExtentBytes(), budget, config.helper());
             Opening how = opening.get();
             rows.open(how.at());
             return new PointStore(config, lock, budget, rows, how);
@@ -151,7 +154,7 @@ public final class PointStore implements AutoCloseable {
         requireOpen();
         int ahead = rows.nextAhead();
         float inverseNorm = check.inverseNorm(vectors, offset, shape);
-        PointStoreConfig.requirePayload(payloadLength);
+        requirePayload(payloadLength);
         IdMap idMap = ids.map();
         housekeeping(idMap);
         idMap.requireRoom(live);
@@ -297,9 +300,12 @@ public final class PointStore implements AutoCloseable {
      */
     public GraphIndexer newIndexer(GraphConfig graphConfig) {
         requireOpen();
-        StoreGraph.requireFitting(shape, graphConfig, graph != null);
+        if (graph != null || graphConfig.dimension() != shape.dimension()) {
+            throw new IllegalStateException("one graph a store, of the store's dimension");
+        }
         return GraphIndexer.open(this, () -> {
-            StoreGraph made = StoreGraph.open(config, graphConfig, rowVectors, budget);
+            VectorGraph opened = VectorGraph.open(config.directory(), graphConfig, rowVectors, budget);
+            StoreGraph made = new StoreGraph(opened, new TailCodes(opened, rowVectors));
             graph = made;
             return made;
         });
@@ -443,6 +449,40 @@ public final class PointStore implements AutoCloseable {
         if (closed) {
             pin.leave();
             requireOpen();
+        }
+    }
+
+    private static void requirePayload(int length) {
+        if (length < 0 || length > MAX_PAYLOAD_BYTES) {
+            throw new VectorsException(
+                    Reason.PAYLOAD_TOO_LARGE,
+                    "payload of " + length + " bytes; the limit is " + MAX_PAYLOAD_BYTES);
+        }
+    }
+
+    /** Rows by number across segments, for the id map. Any thread, as long as the store is open. */
+    private record RowNumbers(RowTable rows, int segmentRows) implements LiveRows {
+        @Override
+        public long rowCount() {
+            return rows.rowCount();
+        }
+
+        /** A segment, and as much payload. */
+        @Override
+        public long nextFileBytes() {
+            return rows.newFileBytes(segmentRows, rows.segmentBytes());
+        }
+
+        @Override
+        public boolean read(long number, PointKey into, RowEntry intoEntry) {
+            Segment segment = rows.segmentsAcquire()[(int) (number / segmentRows)];
+            int row = (int) (number % segmentRows);
+            if (segment.deletedAtAcquire(row) != 0) {
+                return false;
+            }
+            into.set(segment.idMost(row), segment.idLeast(row));
+            intoEntry.set(segment.index(), row, segment.version(row));
+            return true;
         }
     }
 }

@@ -5,8 +5,6 @@ import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorShape;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.DiskBudget;
-import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.SegmentLayout;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Files;
@@ -102,10 +100,6 @@ public record PointStoreConfig(
                 directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, other, helper);
     }
 
-    RowTable newRows(DiskBudget budget) {
-        return new RowTable(directory, layout(), payloadExtentBytes, budget, helper);
-    }
-
     StoreManifest.Sizes sizes(int segments) {
         return new StoreManifest.Sizes(segments, segmentRows, payloadExtentBytes);
     }
@@ -113,14 +107,6 @@ public record PointStoreConfig(
     SegmentLayout layout() {
         return new SegmentLayout(
                 shape.metric().code(), shape.dimension(), DistanceKernel.strideBytes(shape.dimension()), segmentRows);
-    }
-
-    static void requirePayload(int length) {
-        if (length < 0 || length > PointStore.MAX_PAYLOAD_BYTES) {
-            throw new VectorsException(
-                    Reason.PAYLOAD_TOO_LARGE,
-                    "payload of " + length + " bytes; the limit is " + PointStore.MAX_PAYLOAD_BYTES);
-        }
     }
 
     private static void require(boolean condition, String name, long value) {

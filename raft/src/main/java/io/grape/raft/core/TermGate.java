@@ -12,6 +12,7 @@ import io.grape.codecs.sbe.VoteRequestDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.liveness.BeatAdapter;
 import io.grape.raft.core.membership.Membership;
+import io.grape.raft.core.progress.Measure;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.quorum.VoteResult;
 import org.agrona.DirectBuffer;
@@ -43,7 +44,6 @@ final class TermGate {
     private final InstallSnapshotHandler installs;
     private final SnapshotSender snapshots;
     private final Replicator replicator;
-    private final Deadlines deadlines;
     private final LeadershipTransfer transfer;
     private final MembershipChange membershipChange;
 
@@ -61,7 +61,6 @@ final class TermGate {
         installs = new InstallSnapshotHandler(state, publisher, adapter);
         snapshots = new SnapshotSender(state, publisher);
         replicator = new Replicator(state, publisher, snapshots, hibernation);
-        deadlines = new Deadlines(state, replicator);
         transfer = new LeadershipTransfer(state, publisher);
         membershipChange = new MembershipChange(state);
     }
@@ -283,7 +282,7 @@ final class TermGate {
             return;
         }
         if (state.role == Role.LEADER) {
-            if (deadlines.isQuorumLost(nowNs)) {
+            if (isQuorumLost(nowNs)) {
                 becomeFollower(state.term, RaftGroup.NO_NODE, RoleReason.QUORUM_LOST, nowNs, out);
             }
         } else if (nowNs >= state.electionDeadlineNs) {
@@ -294,7 +293,7 @@ final class TermGate {
     /** Returns when {@link #tick} or {@link #endOfBatch} has something to do although nothing else happened. */
     @HotPath
     long nextDueNs() {
-        return Math.min(introductions.nextDueNs(), deadlines.nextDueNs());
+        return Math.min(introductions.nextDueNs(), roleDueNs());
     }
 
     private void seekElection(long nowNs, RaftOutput out) {
@@ -431,5 +430,36 @@ final class TermGate {
         if (state.rules.leavesJointConfiguration()) {
             membershipChange.leaveJoint(nowNs);
         }
+    }
+
+    /** Whether a leader has not heard a quorum for an election timeout. Thesis, section 6.2. */
+    @HotPath
+    private boolean isQuorumLost(long nowNs) {
+        long heardNs = state.peers.reached(Measure.CONTACT, nowNs);
+        return nowNs - heardNs > state.config.timing().electionTimeoutNs();
+    }
+
+    /** Returns the next time; {@link Long#MIN_VALUE} for the next tick, {@link Long#MAX_VALUE} for never. */
+    @HotPath
+    private long roleDueNs() {
+        if (state.isResting) {
+            return Long.MAX_VALUE;
+        }
+        if (state.role != Role.LEADER) {
+            return state.electionDeadlineNs;
+        }
+        if (state.transferTarget != RaftGroup.NO_NODE) {
+            return Long.MIN_VALUE;
+        }
+        return Math.min(replicator.nextDueNs(), quorumLostNs());
+    }
+
+    @HotPath
+    private long quorumLostNs() {
+        long heardNs = state.peers.count() == 0 ? Long.MAX_VALUE : state.peers.reached(Measure.CONTACT, Long.MAX_VALUE);
+        // A leader whose own vote is enough never loses its quorum.
+        return heardNs == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : heardNs + state.config.timing().electionTimeoutNs() + 1;
     }
 }

@@ -13,4 +13,14 @@ package io.grape.shards.migration;
 public record ContentDigest(long rows, long high, long low) {
     /** Of no rows. */
     public static final ContentDigest EMPTY = new ContentDigest(0, 0, 0);
+
+    /** Appends the 24-byte encoding of this value. */
+    public void encode(Bytes out) {
+        out.putLong(rows).putLong(high).putLong(low);
+    }
+
+    /** Reads a value written by {@link #encode}. */
+    public static ContentDigest decode(Bytes in) {
+        return new ContentDigest(in.getLong(), in.getLong(), in.getLong());
+    }
 }

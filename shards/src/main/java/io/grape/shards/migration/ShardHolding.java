@@ -118,4 +118,21 @@ public record ShardHolding(
     private ShardHolding closed(boolean owns, long migrationId) {
         return new ShardHolding(owns, 0, 0, NOT_SEALED, 0, 0, Math.max(closedThrough, migrationId));
     }
+
+    /** Appends the 52-byte encoding of this value. */
+    public void encode(Bytes out) {
+        out.putInt(owner ? 1 : 0)
+                .putLong(exporting)
+                .putLong(sealedFor)
+                .putLong(sealedIndex)
+                .putLong(staging)
+                .putLong(stagedIndex)
+                .putLong(closedThrough);
+    }
+
+    /** Reads a value written by {@link #encode}. */
+    public static ShardHolding decode(Bytes in) {
+        return new ShardHolding(
+                in.getInt() != 0, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
 }

@@ -35,28 +35,25 @@ final class Housekeeping implements EntryApplier {
     private Membership members;
     private long nextIndex;
 
-    /** What it works on. */
-    record Parts(
+    /**
+     * @param first  members as of the newest snapshot, or of the beginning
+     * @param random draws how far snapshots are apart
+     */
+    Housekeeping(
             Journal journal,
             GroupLog log,
             RaftGroup raft,
             StateMachine machine,
             SimSnapshots snapshots,
             Sequence applied,
-            EntryApplier next) {}
-
-    /**
-     * @param first  members as of the newest snapshot, or of the beginning
-     * @param random draws how far snapshots are apart
-     */
-    Housekeeping(Parts parts, Membership first, SplittableRandom random) {
-        this.journal = parts.journal;
-        this.log = parts.log;
-        this.raft = parts.raft;
-        this.machine = parts.machine;
-        this.snapshots = parts.snapshots;
-        this.applied = parts.applied;
-        this.next = parts.next;
+            EntryApplier next, Membership first, SplittableRandom random) {
+        this.journal = journal;
+        this.log = log;
+        this.raft = raft;
+        this.machine = machine;
+        this.snapshots = snapshots;
+        this.applied = applied;
+        this.next = next;
         this.members = first;
         this.random = random;
         this.maintenance = new JournalMaintenance(journal, log, applied);

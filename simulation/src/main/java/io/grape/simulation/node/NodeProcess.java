@@ -190,8 +190,7 @@ final class NodeProcess {
                         in.settings().firstVoters(group.raft().config().groupId()))
                 : newest.membership();
         Housekeeping keeper = new Housekeeping(
-                new Housekeeping.Parts(
-                        journal, group.log(), group.raft(), group.state(), snapshots, group.applied(), group.applier()),
+                journal, group.log(), group.raft(), group.state(), snapshots, group.applied(), group.applier(),
                 first,
                 random.split());
         snapshots.begin(keeper::installed);

@@ -146,7 +146,7 @@ final class DestinationShard {
     }
 
     void encode(Bytes out) {
-        Holdings.encode(holding, out);
+        holding.encode(out);
         out.putInt(rounds)
                 .putLong(lastRoundRows)
                 .putLong(roundTo)
@@ -154,11 +154,11 @@ final class DestinationShard {
                 .putInt(nextNumber)
                 .putLong(roundRows)
                 .putInt(CHECKS.indexOf(check));
-        Holdings.encode(digest, out);
+        digest.encode(out);
     }
 
     static DestinationShard decode(Bytes in) {
-        DestinationShard shard = new DestinationShard(Holdings.decodeHolding(in));
+        DestinationShard shard = new DestinationShard(ShardHolding.decode(in));
         shard.rounds = in.getInt();
         shard.lastRoundRows = in.getLong();
         shard.roundTo = in.getLong();
@@ -166,7 +166,7 @@ final class DestinationShard {
         shard.nextNumber = in.getInt();
         shard.roundRows = in.getLong();
         shard.check = CHECKS.get(in.getIntBelow(CHECKS.size()));
-        shard.digest = Holdings.decodeDigest(in);
+        shard.digest = ContentDigest.decode(in);
         return shard;
     }
 }

@@ -1,8 +1,10 @@
 package io.grape.shards.migration.group;
 
 import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.DestinationView.Check;
+import io.grape.shards.migration.ShardHolding;
 import io.grape.shards.migration.SourceView;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -42,11 +44,11 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     /** Returns the views as bytes; equal ones give equal bytes. */
     public byte[] encode() {
         Bytes out = new Bytes(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
-        Holdings.encode(source.holding(), out);
+        source.holding().encode(out);
         out.putInt(source.isOverfull() ? 1 : 0);
-        Holdings.encode(source.sealed(), out);
+        source.sealed().encode(out);
         out.putInt(source.awaitsPurge() ? 1 : 0);
-        Holdings.encode(destination.holding(), out);
+        destination.holding().encode(out);
         out.putInt(destination.rounds())
                 .putLong(destination.lastRoundRows())
                 .putInt(CHECKS.indexOf(destination.check()))
@@ -74,9 +76,9 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
         Bytes in = new Bytes(buffer, offset, length);
         in.requireVersion(VERSION, "views of a shard");
         SourceView source = new SourceView(
-                Holdings.decodeHolding(in), in.getInt() != 0, Holdings.decodeDigest(in), in.getInt() != 0);
+                ShardHolding.decode(in), in.getInt() != 0, ContentDigest.decode(in), in.getInt() != 0);
         DestinationView destination = new DestinationView(
-                Holdings.decodeHolding(in), in.getInt(), in.getLong(), CHECKS.get(in.getIntBelow(CHECKS.size())));
+                ShardHolding.decode(in), in.getInt(), in.getLong(), CHECKS.get(in.getIntBelow(CHECKS.size())));
         return new ShardViews(source, destination, new ChunkCursor(in.getLong(), in.getLong(), in.getInt()));
     }
 }

@@ -105,9 +105,9 @@ final class SourceShard {
 
     /** @param withChanges whether to write down what every write changes: the points, and that there were too many */
     void encode(Bytes out, boolean withChanges) {
-        Holdings.encode(holding, out);
+        holding.encode(out);
         out.putInt(withChanges && overfull ? 1 : 0).putInt(awaitsPurge ? 1 : 0);
-        Holdings.encode(sealed, out);
+        sealed.encode(out);
         if (!withChanges) {
             return;
         }
@@ -120,10 +120,10 @@ final class SourceShard {
     }
 
     static SourceShard decode(Bytes in, int maxChanges) {
-        SourceShard shard = new SourceShard(Holdings.decodeHolding(in), maxChanges);
+        SourceShard shard = new SourceShard(ShardHolding.decode(in), maxChanges);
         shard.overfull = in.getInt() != 0;
         shard.awaitsPurge = in.getInt() != 0;
-        shard.sealed = Holdings.decodeDigest(in);
+        shard.sealed = ContentDigest.decode(in);
         int count = in.getCount(28);
         for (int i = 0; i < count; i++) {
             PointKey key = new PointKey(in.getInt(), in.getLong(), in.getLong());
