@@ -131,6 +131,7 @@ public final class VectorsWarmup implements Runnable {
 
     private static void exercise(PointStoreConfig config) {
         UnsafeBuffer vector = new UnsafeBuffer(new byte[config.shape().vectorBytes()]);
+        vector.putFloat(0, 1, ByteOrder.LITTLE_ENDIAN);
         for (int round = 0; round < 2; round++) {
             try (PointStore store = PointStore.open(config);
                     Searcher searcher = store.newSearcher();
