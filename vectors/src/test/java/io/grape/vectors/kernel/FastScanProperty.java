@@ -2,20 +2,19 @@ package io.grape.vectors.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Range;
+import io.grape.platform.testing.SeededTest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 
 /** Kernels of whole numbers must give the numbers of the scalar reference, not nearly those. */
 class FastScanProperty {
     private static final int BLOCKS = 3;
 
-    @Property(tries = 60)
+    @SeededTest(cases = 60)
     void simdAndScalarSumsOfBitsAreEqualAndNearTheTruth(
-            @ForAll @IntRange(min = 1, max = 2048) int dimension, @ForAll long seed) {
+            @Range(min = 1, max = 2048) int dimension, long seed) {
         Random random = new Random(seed);
         float[] query = new float[dimension];
         for (int i = 0; i < dimension; i++) {
