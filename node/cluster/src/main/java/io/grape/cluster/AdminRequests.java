@@ -1,21 +1,30 @@
 package io.grape.cluster;
 
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import org.agrona.DirectBuffer;
 
 /** Takes requests of operators that are no writes of a client. Thread: the inbound agent's. */
-@FunctionalInterface
 public interface AdminRequests {
     /** A node that knows none. */
-    AdminRequests NONE = (templateId, sessionId, correlationId, message, offset) -> ErrorCode.UNSUPPORTED_VERSION;
+    AdminRequests NONE = new AdminRequests() {
+        @Override
+        public ErrorCode changePlacement(RequestView request) {
+            return ErrorCode.UNSUPPORTED_VERSION;
+        }
 
-    /**
-     * Takes a request whose frame and role were checked.
-     *
-     * @return OK if it is answered, or what the answer is; UNSUPPORTED_VERSION for a kind that is not known
-     */
-    ErrorCode onRequest(int templateId, long sessionId, long correlationId, DirectBuffer message, int offset);
+        @Override
+        public ErrorCode queryPlacement(RequestView request) {
+            return ErrorCode.UNSUPPORTED_VERSION;
+        }
+    };
+
+    /** Handles {@link Operation#CHANGE_PLACEMENT}. Returns {@code OK} if a reply was or will be sent, otherwise the error. */
+    ErrorCode changePlacement(RequestView request);
+
+    /** Handles {@link Operation#PLACEMENT_QUERY}. Returns {@code OK} if a reply was sent, otherwise the error. */
+    ErrorCode queryPlacement(RequestView request);
 
     /**
      * Answers what had to wait.

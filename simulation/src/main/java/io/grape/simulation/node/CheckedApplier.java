@@ -1,9 +1,6 @@
 package io.grape.simulation.node;
 
-import io.grape.codecs.sbe.ChangeNodeDecoder;
-import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.DeleteDecoder;
-import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportChunkDecoder;
@@ -98,14 +95,8 @@ final class CheckedApplier implements EntryApplier, Replies {
         int template =
                 payload.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                         & 0xFFFF;
-        return switch (template) {
-            case UpsertDecoder.TEMPLATE_ID,
-                    DeleteDecoder.TEMPLATE_ID,
-                    CreateCollectionDecoder.TEMPLATE_ID,
-                    DropCollectionDecoder.TEMPLATE_ID,
-                    ChangeNodeDecoder.TEMPLATE_ID -> true;
-            default -> false;
-        };
+        Operation operation = Operation.of(template);
+        return operation != null && operation.kind() == Operation.Kind.WRITE;
     }
 
     private static DirectBuffer ofAnotherClient(long index, DirectBuffer payload, int offset, int length) {

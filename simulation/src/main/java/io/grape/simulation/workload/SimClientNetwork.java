@@ -4,8 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.grape.client.session.ClientNetwork;
 import io.grape.client.session.NodeLink;
-import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.DeleteDecoder;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.simulation.node.NodeSettings;
@@ -34,14 +33,12 @@ final class SimClientNetwork implements ClientNetwork {
 
     /** Remembers which sequence a write has, because the core tells no one. */
     private void noteSequence(DirectBuffer buffer, int offset) {
-        switch (header.wrap(buffer, offset).templateId()) {
-            case UpsertDecoder.TEMPLATE_ID, DeleteDecoder.TEMPLATE_ID, CreateCollectionDecoder.TEMPLATE_ID -> {
-                int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
-                long correlationId = buffer.getLong(body + UpsertDecoder.correlationIdEncodingOffset(), LITTLE_ENDIAN);
-                long sequence = buffer.getLong(body + UpsertDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
-                sequences.put(correlationId, sequence);
-            }
-            default -> {}
+        Operation operation = Operation.of(header.wrap(buffer, offset).templateId());
+        if (operation != null && operation.kind() == Operation.Kind.WRITE) {
+            int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+            long correlationId = buffer.getLong(body + UpsertDecoder.correlationIdEncodingOffset(), LITTLE_ENDIAN);
+            long sequence = buffer.getLong(body + UpsertDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
+            sequences.put(correlationId, sequence);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.grape.cluster.metadata;
 
+import io.grape.cluster.MemberConfig;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FormClusterDecoder;
@@ -129,6 +130,11 @@ public final class ClusterState implements GroupCommands {
             nameMember(nodeId, !leaves);
         }
         return code;
+    }
+
+    @Override
+    public ErrorCode validateNode(int nodeId, String endpoint) {
+        return MemberConfig.isNode(nodeId, endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
     }
 
     /** Every node holds group 0; where the data groups stand is planned. */

@@ -1,18 +1,17 @@
 package io.grape.cluster.placement;
 
 import io.grape.cluster.AdminRequests;
-import io.grape.cluster.AwaitedWishes;
 import io.grape.cluster.AwaitedWishes.Asker;
+import io.grape.cluster.AwaitedWishes;
 import io.grape.cluster.Proposals;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MemberKeeper;
 import io.grape.cluster.metadata.ReplicaView;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyEncoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.platform.HotPath;
@@ -33,7 +32,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +51,6 @@ public final class PlacementRequests implements AdminRequests {
     private final NanoClock clock;
     private final ResponseSender replies;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final ChangePlacementDecoder change = new ChangePlacementDecoder();
     private final PlacementReplyEncoder reply = new PlacementReplyEncoder();
@@ -86,24 +83,19 @@ public final class PlacementRequests implements AdminRequests {
     }
 
     @Override
-    public ErrorCode onRequest(int templateId, long sessionId, long correlationId, DirectBuffer message, int offset) {
-        return switch (templateId) {
-            case ChangePlacementDecoder.TEMPLATE_ID -> {
-                change.wrapAndApplyHeader(message, offset, header);
-                yield onChange(sessionId, correlationId);
-            }
-            case PlacementQueryDecoder.TEMPLATE_ID -> {
-                if (!metadata.status().isLeader()) {
-                    yield ErrorCode.NOT_LEADER;
-                }
-                answer(sessionId, correlationId);
-                yield ErrorCode.OK;
-            }
-            default -> ErrorCode.UNSUPPORTED_VERSION;
-        };
+    public ErrorCode queryPlacement(RequestView request) {
+        if (!metadata.status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        answer(request.sessionId(), request.correlationId());
+        return ErrorCode.OK;
     }
 
-    private ErrorCode onChange(long sessionId, long correlationId) {
+    @Override
+    public ErrorCode changePlacement(RequestView request) {
+        long sessionId = request.sessionId();
+        long correlationId = request.correlationId();
+        request.decode(change);
         if (!metadata.status().isLeader()) {
             return ErrorCode.NOT_LEADER;
         }

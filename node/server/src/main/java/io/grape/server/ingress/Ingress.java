@@ -64,7 +64,7 @@ public record Ingress(
     /**
      * As {@link #agent(InboundDuty...)}, for a node that operators can ask for more.
      *
-     * @param admin   takes what the gate does not know
+     * @param admin   handles replica placement requests
      * @param limits  of hand-offs
      * @param network the way to other nodes
      */

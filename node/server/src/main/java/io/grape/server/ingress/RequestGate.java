@@ -3,29 +3,15 @@ package io.grape.server.ingress;
 import io.grape.cluster.AdminRequests;
 import io.grape.cluster.migration.ShardMoves;
 import io.grape.cluster.rebalance.RebalanceDesk;
-import io.grape.codecs.sbe.ChangeNodeDecoder;
-import io.grape.codecs.sbe.Consistency;
-import io.grape.codecs.sbe.CountDecoder;
-import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.DeleteDecoder;
-import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestField;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.GetDecoder;
-import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.MoveShardDecoder;
-import io.grape.codecs.sbe.ReadChangesDecoder;
-import io.grape.codecs.sbe.RebalanceRequestDecoder;
-import io.grape.codecs.sbe.RenameCollectionDecoder;
-import io.grape.codecs.sbe.RouteQueryDecoder;
-import io.grape.codecs.sbe.ScrollDecoder;
-import io.grape.codecs.sbe.SearchBatchDecoder;
-import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
-import io.grape.codecs.sbe.StatusDecoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.Freshness;
 import io.grape.raft.pipeline.InboundRing;
@@ -36,10 +22,10 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.StateMachine;
+import io.grape.store.state.WriteCheck;
 import java.nio.ByteOrder;
-import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one checked frame from a client to where it belongs, or answers why not. Thread: the inbound agent's.
@@ -58,26 +44,14 @@ final class RequestGate {
     private final WriteCheck writes;
     private final RequestRoute routes;
     private final RequestMetrics requests;
-    private final IntFunction<ChangeReader> changes;
-    private final ShardMoves moves;
-    private final AdminRequests admin;
-    private final RebalanceDesk desk;
+    private final HandlerRegistry<InlineHandler> inlineHandlers;
+    private final RequestView request = new RequestView();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SessionConnectDecoder connect = new SessionConnectDecoder();
-    private final SearchDecoder search = new SearchDecoder();
-    private final GetDecoder get = new GetDecoder();
-    private final ListCollectionsDecoder list = new ListCollectionsDecoder();
-    private final CountDecoder count = new CountDecoder();
-    private final ScrollDecoder scroll = new ScrollDecoder();
-    private final SearchBatchDecoder searchBatch = new SearchBatchDecoder();
-    private final ReadChangesDecoder readChanges = new ReadChangesDecoder();
-    private final MoveShardDecoder move = new MoveShardDecoder();
-    private final RebalanceRequestDecoder rebalance = new RebalanceRequestDecoder();
 
     private final Lookups lookups = new Lookups();
     private volatile long unknownSessions;
-    private long unknownRequests;
     private long reads;
 
     /**
@@ -98,9 +72,6 @@ final class RequestGate {
             HostedGroups groups,
             RequestScope scope,
             Operators operators) {
-        this.moves = operators.moves();
-        this.desk = operators.rebalance();
-        this.admin = operators.admin();
         this.sessions = sessions;
         this.replies = replies;
         this.ring = ring;
@@ -108,7 +79,7 @@ final class RequestGate {
         this.writes = new WriteCheck(scope.limits(), scope.maxInFlightBytes());
         this.routes = new RequestRoute(groups.router());
         this.requests = sessions.requests();
-        this.changes = scope.changes();
+        this.inlineHandlers = InlineHandlers.create(scope.changes(), operators, replies);
     }
 
     /** Takes a frame whose header and extents were checked. */
@@ -168,180 +139,98 @@ final class RequestGate {
             replies.refused(sessionId, correlationId, ErrorCode.FORBIDDEN);
             return;
         }
-        int groupId = routes.groupOf(templateId, message, offset);
+        if (!request.tryWrap(message, offset, length)) {
+            reject(sessionId, correlationId, groups.metadata(), ErrorCode.UNSUPPORTED_VERSION);
+            return;
+        }
+        int groupId = routes.groupOf(request);
         HostedGroup group = groups.get(groupId);
         ErrorCode code;
         if (group == null) {
             code = groupId == RequestRoute.AMBIGUOUS ? ErrorCode.NOT_OWNER : ErrorCode.NOT_LEADER;
         } else {
-            code = onRequest(group, templateId, sessionId, correlationId, message, offset, length);
+            code = dispatch(group);
         }
-        if (isOfPoints(templateId)) {
+        if (request.operation().routing().isSharded()) {
             lookups.count(code);
         }
         if (code != ErrorCode.OK) {
-            int leader = group == null ? -1 : group.status().leaderNodeId();
-            replies.refused(sessionId, correlationId, code, leader, Refusals.text(code));
+            reject(sessionId, correlationId, group, code);
         }
     }
 
     @HotPath
-    private static boolean isOfPoints(int templateId) {
-        return templateId == UpsertDecoder.TEMPLATE_ID
-                || templateId == DeleteDecoder.TEMPLATE_ID
-                || templateId == SearchDecoder.TEMPLATE_ID
-                || templateId == CountDecoder.TEMPLATE_ID
-                || templateId == ScrollDecoder.TEMPLATE_ID
-                || templateId == SearchBatchDecoder.TEMPLATE_ID
-                || templateId == GetDecoder.TEMPLATE_ID;
+    private void reject(long sessionId, long correlationId, @Nullable HostedGroup group, ErrorCode code) {
+        int leader = group == null ? -1 : group.status().leaderNodeId();
+        replies.refused(sessionId, correlationId, code, leader, Refusals.text(code));
     }
 
     @HotPath
-    private ErrorCode onRequest(
-            HostedGroup group,
-            int templateId,
-            long sessionId,
-            long correlationId,
-            DirectBuffer message,
-            int offset,
-            int length) {
-        boolean isOfPoints = isOfPoints(templateId);
-        if (isOfPoints && group.groupId() == HostedGroups.METADATA) {
+    private ErrorCode dispatch(HostedGroup group) {
+        Operation operation = request.operation();
+        boolean isSharded = operation.routing().isSharded();
+        if (isSharded && group.groupId() == HostedGroups.METADATA) {
             return ErrorCode.NOT_OWNER;
         }
-        boolean isOfMembers = isOfPoints || templateId == ReadChangesDecoder.TEMPLATE_ID;
-        if (isOfMembers && !groups.holds(group.groupId()) && !group.status().isLeader()) {
-            // What lies here is of a time when this node was a member, or nothing.
+        boolean accessesData = isSharded || operation.routing() == Operation.Routing.DATA_GROUP;
+        if (accessesData && !groups.holds(group.groupId()) && !group.status().isLeader()) {
+            // This node is not a member of the group, so its local replica is stale or empty.
             return ErrorCode.NOT_LEADER;
         }
-        return switch (templateId) {
-            case UpsertDecoder.TEMPLATE_ID,
-                    DeleteDecoder.TEMPLATE_ID,
-                    ChangeNodeDecoder.TEMPLATE_ID,
-                    CreateCollectionDecoder.TEMPLATE_ID,
-                    DropCollectionDecoder.TEMPLATE_ID,
-                    RenameCollectionDecoder.TEMPLATE_ID -> {
-                ErrorCode code = checkWrite(group, templateId, message, offset);
-                boolean isFull = code == ErrorCode.OK
-                        && !ring.offerProposal(group.groupId(), sessionId, correlationId, message, offset, length);
-                yield isFull ? ErrorCode.BACK_PRESSURE : code;
-            }
-            case SearchDecoder.TEMPLATE_ID -> {
-                search.wrapAndApplyHeader(message, offset, header);
-                yield read(group, search.consistency(), search.minPosition(), message, offset, length);
-            }
-            case GetDecoder.TEMPLATE_ID -> {
-                get.wrapAndApplyHeader(message, offset, header);
-                yield read(group, get.consistency(), get.minPosition(), message, offset, length);
-            }
-            case ListCollectionsDecoder.TEMPLATE_ID -> {
-                list.wrapAndApplyHeader(message, offset, header);
-                yield read(group, list.consistency(), list.minPosition(), message, offset, length);
-            }
-            case CountDecoder.TEMPLATE_ID, ScrollDecoder.TEMPLATE_ID, SearchBatchDecoder.TEMPLATE_ID ->
-                readCollection(group, templateId, message, offset, length);
-            case ReadChangesDecoder.TEMPLATE_ID -> {
-                reads++;
-                readChanges.wrapAndApplyHeader(message, offset, header);
-                yield changes.apply(group.groupId()).read(readChanges, replies);
-            }
-            case StatusDecoder.TEMPLATE_ID, RouteQueryDecoder.TEMPLATE_ID ->
-                offerRead(group, Freshness.LOCAL, 0, message, offset, length);
-            case MoveShardDecoder.TEMPLATE_ID -> onMove(sessionId, correlationId, message, offset);
-            case RebalanceRequestDecoder.TEMPLATE_ID ->
-                desk.answer(rebalance.wrapAndApplyHeader(message, offset, header), replies);
-            default -> {
-                ErrorCode code = admin.onRequest(templateId, sessionId, correlationId, message, offset);
-                unknownRequests += code == ErrorCode.UNSUPPORTED_VERSION ? 1 : 0;
-                yield code;
+        return switch (operation.kind()) {
+            case WRITE -> proposeWrite(group);
+            case READ -> submitRead(group);
+            case INLINE -> {
+                if (accessesData) {
+                    reads++;
+                }
+                yield inlineHandlers.get(operation).execute(request, group);
             }
         };
     }
 
     @HotPath
-    private ErrorCode readCollection(HostedGroup group, int templateId, DirectBuffer message, int offset, int length) {
-        return switch (templateId) {
-            case CountDecoder.TEMPLATE_ID -> {
-                count.wrapAndApplyHeader(message, offset, header);
-                yield read(group, count.consistency(), count.minPosition(), message, offset, length);
-            }
-            case ScrollDecoder.TEMPLATE_ID -> {
-                scroll.wrapAndApplyHeader(message, offset, header);
-                yield read(group, scroll.consistency(), scroll.minPosition(), message, offset, length);
-            }
-            default -> {
-                searchBatch.wrapAndApplyHeader(message, offset, header);
-                yield read(group, searchBatch.consistency(), searchBatch.minPosition(), message, offset, length);
-            }
-        };
-    }
-
-    /** Answered when it was taken up; the shard table tells when it is done. */
-    private ErrorCode onMove(long sessionId, long correlationId, DirectBuffer message, int offset) {
-        move.wrapAndApplyHeader(message, offset, header);
-        return moves.request(move.shard(), move.destination(), code -> {
-            if (code == ErrorCode.OK) {
-                replies.written(sessionId, correlationId, 0, 1, false);
-            } else {
-                replies.refused(sessionId, correlationId, code);
-            }
-        });
-    }
-
-    /** Only a leader that has applied all its predecessors' entries can judge a write by its own state. */
-    @HotPath
-    private ErrorCode checkWrite(HostedGroup group, int templateId, DirectBuffer message, int offset) {
+    private ErrorCode proposeWrite(HostedGroup group) {
         if (!group.status().isLeader()) {
             return ErrorCode.NOT_LEADER;
         }
+        // Validation reads local state, so a new leader must first apply the entries of earlier terms.
         if (group.appliedIndex().getAsLong() < group.status().readyIndex()) {
             return ErrorCode.BACK_PRESSURE;
         }
-        StateMachine state = group.state();
-        ErrorCode code = switch (templateId) {
-            case UpsertDecoder.TEMPLATE_ID -> writes.checkUpsert(message, offset, state);
-            case DeleteDecoder.TEMPLATE_ID -> writes.checkDelete(message, offset, state);
-            case ChangeNodeDecoder.TEMPLATE_ID -> writes.checkChangeNode(message, offset);
-            case CreateCollectionDecoder.TEMPLATE_ID -> writes.checkCreate(message, offset);
-            case RenameCollectionDecoder.TEMPLATE_ID -> writes.checkRename(message, offset, state.catalog());
-            default -> writes.checkDrop(message, offset, state.catalog());
-        };
-        return code == ErrorCode.UNKNOWN_COLLECTION
-                        && groups.isOnItsWay(group, routes.collectionOf(templateId, message, offset))
-                ? ErrorCode.BACK_PRESSURE
-                : code;
+        ErrorCode code = writes.validate(request, group.state());
+        if (code == ErrorCode.UNKNOWN_COLLECTION && groups.isOnItsWay(group, request.collectionId())) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        boolean accepted = ring.offerProposal(group.groupId(), request.sessionId(), request.correlationId(), request.buffer(), request.offset(), request.length());
+        return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
     }
 
     @HotPath
-    private ErrorCode read(
-            HostedGroup group,
-            Consistency consistency,
-            long minPosition,
-            DirectBuffer message,
-            int offset,
-            int length) {
-        int freshness;
-        switch (consistency) {
-            case LINEARIZABLE -> freshness = Freshness.LINEARIZABLE;
-            case AT_LEAST_POSITION -> freshness = Freshness.AT_LEAST_INDEX;
-            case LOCAL -> freshness = Freshness.LOCAL;
+    private ErrorCode submitRead(HostedGroup group) {
+        if (!request.has(RequestField.CONSISTENCY)) {
+            return offerRead(group, Freshness.LOCAL, 0);
+        }
+        int consistency;
+        switch (request.consistency()) {
+            case LINEARIZABLE -> consistency = Freshness.LINEARIZABLE;
+            case AT_LEAST_POSITION -> consistency = Freshness.AT_LEAST_INDEX;
+            case LOCAL -> consistency = Freshness.LOCAL;
             default -> {
                 return ErrorCode.MALFORMED_MESSAGE;
             }
         }
         reads++;
-        return offerRead(group, freshness, minPosition, message, offset, length);
+        return offerRead(group, consistency, request.minPosition());
     }
 
     @HotPath
-    private ErrorCode offerRead(
-            HostedGroup group, int freshness, long minPosition, DirectBuffer message, int offset, int length) {
-        int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
-        long sessionId = message.getLong(body + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        long correlationId = message.getLong(body + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        boolean taken = ring.offerRead(
-                group.groupId(), sessionId, correlationId, freshness, minPosition, message, offset, length);
-        return taken ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    private ErrorCode offerRead(HostedGroup group, int consistency, long minPosition) {
+        boolean accepted = ring.offerRead(group.groupId(), request.sessionId(), request.correlationId(), consistency, minPosition, request.buffer(), request.offset(), request.length());
+        return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
     }
 
     /** Returns reads of points, collections and changes; not those of status and routes, which every client asks for now and then. */
@@ -353,10 +242,5 @@ final class RequestGate {
     /** Returns requests whose session is not open here; such a client hears nothing and connects again. */
     long unknownSessions() {
         return unknownSessions;
-    }
-
-    /** Returns requests of a kind that this version does not know. */
-    long unknownRequests() {
-        return unknownRequests;
     }
 }

@@ -19,7 +19,7 @@ public final class ReplyRecorder {
     private final Arrivals arrivals;
     private final NanoClock clock;
     private final AtomicReferenceArray<LatencyRecorder> latencies =
-            new AtomicReferenceArray<>(RequestKind.COUNT * OUTCOMES);
+            new AtomicReferenceArray<>(RequestKind.ALL.size() * OUTCOMES);
     private final AtomicLongArray refused = new AtomicLongArray(CODES);
     private volatile long replies;
     private volatile long replyBytes;
@@ -83,11 +83,7 @@ public final class ReplyRecorder {
     }
 
     private static void onSlow(int slot, int outcome, long elapsedNs) {
-        for (RequestKind kind : RequestKind.values()) {
-            if (kind.slot() == slot) {
-                Events.slowRequest(kind.label(), outcome == 1, elapsedNs);
-            }
-        }
+        Events.slowRequest(RequestKind.ALL.get(slot).label(), outcome == 1, elapsedNs);
     }
 
     private LatencyRecorder add(int at) {

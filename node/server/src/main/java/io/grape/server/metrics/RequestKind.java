@@ -1,52 +1,41 @@
 package io.grape.server.metrics;
 
-import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.DeleteDecoder;
-import io.grape.codecs.sbe.DropCollectionDecoder;
-import io.grape.codecs.sbe.GetDecoder;
-import io.grape.codecs.sbe.SearchDecoder;
-import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.codecs.Operation;
 import io.grape.platform.HotPath;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.collections.Int2IntHashMap;
 
-/** Requests that are timed. */
-enum RequestKind {
-    SEARCH("search", 0),
-    GET("get", 1),
-    UPSERT("upsert", 2),
-    DELETE("delete", 3),
-    COLLECTION("collection", 4);
-
-    /** A request that is not timed: an answer to it may come late by design, or more than once. */
+/**
+ * One value of the {@code kind} label in the request latency metric. Several operations may share a label.
+ *
+ * @param label see {@link Operation#metricLabel}
+ * @param slot the index in {@link #ALL}
+ */
+record RequestKind(String label, int slot) {
+    /** The slot of a request whose latency is not recorded. */
     static final int NOT_TIMED = -1;
 
-    static final int COUNT = 5;
+    private static final Int2IntHashMap SLOT_BY_TEMPLATE = new Int2IntHashMap(NOT_TIMED);
 
-    private final String label;
-    private final int slot;
+    static final List<RequestKind> ALL;
 
-    RequestKind(String label, int slot) {
-        this.label = label;
-        this.slot = slot;
+    static {
+        Map<String, RequestKind> byLabel = new LinkedHashMap<>();
+        for (Operation operation : Operation.values()) {
+            String label = operation.metricLabel();
+            if (label != null) {
+                RequestKind kind = byLabel.computeIfAbsent(label, key -> new RequestKind(key, byLabel.size()));
+                SLOT_BY_TEMPLATE.put(operation.templateId(), kind.slot());
+            }
+        }
+        ALL = List.copyOf(byLabel.values());
     }
 
-    String label() {
-        return label;
-    }
-
-    int slot() {
-        return slot;
-    }
-
-    /** Returns the slot of a request's kind, or {@link #NOT_TIMED}. */
+    /** Returns the slot for a request's template id, or {@link #NOT_TIMED}. */
     @HotPath
     static int slotOf(int templateId) {
-        return switch (templateId) {
-            case SearchDecoder.TEMPLATE_ID -> 0;
-            case GetDecoder.TEMPLATE_ID -> 1;
-            case UpsertDecoder.TEMPLATE_ID -> 2;
-            case DeleteDecoder.TEMPLATE_ID -> 3;
-            case CreateCollectionDecoder.TEMPLATE_ID, DropCollectionDecoder.TEMPLATE_ID -> 4;
-            default -> NOT_TIMED;
-        };
+        return SLOT_BY_TEMPLATE.get(templateId);
     }
 }

@@ -96,7 +96,7 @@ public final class RequestMetrics {
     /** Adds what all searches, gets and writes took that were not refused. */
     void addAnswered(Histogram sum) {
         for (ReplyRecorder recorder : recorders) {
-            for (RequestKind kind : RequestKind.values()) {
+            for (RequestKind kind : RequestKind.ALL) {
                 LatencyRecorder latency = recorder.latency(kind, false);
                 if (latency != null) {
                     latency.addTo(sum);
@@ -108,7 +108,7 @@ public final class RequestMetrics {
     private List<Labelled> latencies() {
         List<Labelled> all = new ArrayList<>();
         for (ReplyRecorder recorder : recorders) {
-            for (RequestKind kind : RequestKind.values()) {
+            for (RequestKind kind : RequestKind.ALL) {
                 for (boolean isRefused : new boolean[] {false, true}) {
                     LatencyRecorder latency = recorder.latency(kind, isRefused);
                     if (latency != null) {

@@ -1,6 +1,7 @@
 package io.grape.server.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
@@ -20,15 +21,22 @@ import io.grape.shards.table.FirstTable;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.query.NodeIdentity;
+import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryContext;
 import io.grape.store.state.NoStore;
 import io.grape.store.state.StateMachine;
+import io.grape.store.state.WriteCheck;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import io.grape.transport.SendOutcome;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
 class RequestGateTest {
@@ -122,6 +130,19 @@ class RequestGateTest {
                 .consistency(Consistency.LOCAL)
                 .encodedLength());
         assertThat(gate.reads()).isOne();
+    }
+
+    /** Each component builds its handler registry on construction, which fails if a handler is missing. */
+    @Test
+    void everyOperationHasAHandler() {
+        QueryContext context = new QueryContext(new NodeIdentity(0, "", "", ""), groups, NodeLimits.defaults(), 4096);
+        OneToOneRingBuffer queries = new OneToOneRingBuffer(
+                new UnsafeBuffer(ByteBuffer.allocateDirect(1024 + RingBufferDescriptor.TRAILER_LENGTH)));
+
+        assertThatNoException().isThrownBy(() -> new WriteCheck(NodeLimits.defaults(), 0));
+        assertThatNoException().isThrownBy(() -> new QueryAgent(queries, context, replies));
+        assertThatNoException()
+                .isThrownBy(() -> InlineHandlers.create(groupId -> ChangeReader.NONE, RequestGate.Operators.NONE, replies));
     }
 
     private void take(int bodyLength) {

@@ -1,24 +1,13 @@
 package io.grape.store.query;
 
-import io.grape.codecs.sbe.CollectionsReplyEncoder;
-import io.grape.codecs.sbe.CountDecoder;
-import io.grape.codecs.sbe.ElementType;
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.GetDecoder;
-import io.grape.codecs.sbe.ListCollectionsDecoder;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.RouteQueryDecoder;
-import io.grape.codecs.sbe.ScrollDecoder;
-import io.grape.codecs.sbe.SearchBatchDecoder;
-import io.grape.codecs.sbe.SearchDecoder;
-import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.Collection;
 import io.grape.store.state.ResponseSender;
-import java.util.List;
-import org.agrona.ExpandableDirectByteBuffer;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.MessageHandler;
@@ -35,18 +24,10 @@ public final class QueryAgent implements Agent {
     private final RingBuffer requests;
     private final QueryContext context;
     private final ResponseSender replies;
-    private final SearchExecutor searches;
-    private final GetExecutor gets;
-    private final StatusExecutor statuses;
-    private final ScanExecutor scans;
-    private final SearchBatchExecutor batches;
+    private final HandlerRegistry<ReadHandler> handlers;
+    private final RequestView request = new RequestView();
     private final MessageHandler onRequest = this::onRequest;
 
-    private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
-    private final ListCollectionsDecoder list = new ListCollectionsDecoder();
-    private final CollectionsReplyEncoder collections = new CollectionsReplyEncoder();
     private volatile long searched;
 
     /**
@@ -58,11 +39,7 @@ public final class QueryAgent implements Agent {
         this.requests = requests;
         this.context = context;
         this.replies = replies;
-        this.searches = new SearchExecutor(context, replies);
-        this.gets = new GetExecutor(context, replies);
-        this.statuses = new StatusExecutor(context, replies);
-        this.scans = new ScanExecutor(context, replies);
-        this.batches = new SearchBatchExecutor(context, replies);
+        this.handlers = ReadHandlers.create(context, replies);
     }
 
     @Override
@@ -89,60 +66,39 @@ public final class QueryAgent implements Agent {
         if (group == null) {
             throw notHosted(messageTypeId - 1);
         }
-        header.wrap(message, offset);
-        switch (header.templateId()) {
-            case SearchDecoder.TEMPLATE_ID -> {
-                searched++;
-                searches.execute(group, message, offset);
-            }
-            case GetDecoder.TEMPLATE_ID -> gets.execute(group, message, offset);
-            case CountDecoder.TEMPLATE_ID -> scans.count(group, message, offset);
-            case ScrollDecoder.TEMPLATE_ID -> scans.scroll(group, message, offset);
-            case SearchBatchDecoder.TEMPLATE_ID -> {
-                searched++;
-                batches.execute(group, message, offset);
-            }
-            case ListCollectionsDecoder.TEMPLATE_ID -> onList(group, message, offset);
-            case StatusDecoder.TEMPLATE_ID -> statuses.onStatus(group, message, offset);
-            case RouteQueryDecoder.TEMPLATE_ID -> statuses.onRoute(message, offset);
-            default -> unknownRead(header.templateId());
+        if (!request.tryWrap(message, offset, length)) {
+            throw notARequest();
         }
+        ReadHandler handler = handlers.get(request.operation());
+        if (handler.isSearch()) {
+            searched++;
+        }
+        ErrorCode code = execute(handler, group);
+        if (code != ErrorCode.OK) {
+            replies.refused(request.sessionId(), request.correlationId(), code);
+        }
+    }
+
+    @HotPath
+    private ErrorCode execute(ReadHandler handler, HostedGroup group) {
+        try {
+            return handler.execute(request, group);
+        } catch (VectorsException e) {
+            if (e.reason() != Reason.STORE_CLOSED) {
+                throw e;
+            }
+            // The collection was dropped, or its store was replaced, after the handler looked it up.
+            boolean exists = group.state().catalog().byId(request.collectionId()) != null;
+            return exists ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION;
+        }
+    }
+
+    private static IllegalStateException notARequest() {
+        return new IllegalStateException("The query queue holds a message that is not a request");
     }
 
     private static IllegalStateException notHosted(int groupId) {
         return new IllegalStateException("a read of group " + groupId + " was let through, which is not here");
-    }
-
-    private static void unknownRead(int templateId) {
-        throw new IllegalStateException("the request gate let through template " + templateId);
-    }
-
-    private void onList(HostedGroup answering, MutableDirectBuffer message, int offset) {
-        list.wrapAndApplyHeader(message, offset, header);
-        long index = answering.appliedIndex().getAsLong();
-        List<Collection> all = answering.state().catalog().all();
-        collections
-                .wrapAndApplyHeader(reply, 0, replyHeader)
-                .sessionId(list.sessionId())
-                .correlationId(list.correlationId())
-                .groupId(answering.groupId())
-                .index(index);
-        CollectionsReplyEncoder.CollectionsEncoder group = collections.collectionsCount(all.size());
-        for (Collection collection : all) {
-            group.next()
-                    .collectionId(collection.id())
-                    .dimension(collection.dimension())
-                    .metric(collection.metric())
-                    .elementType(ElementType.FLOAT32)
-                    .points(collection.store().size())
-                    .name(collection.name());
-        }
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + collections.encodedLength();
-        if (length > context.maxReplyLength()) {
-            replies.refused(list.sessionId(), list.correlationId(), ErrorCode.MESSAGE_TOO_LARGE);
-        } else {
-            replies.send(list.sessionId(), reply, length);
-        }
     }
 
     @Override

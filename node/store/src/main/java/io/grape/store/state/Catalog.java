@@ -101,4 +101,9 @@ public final class Catalog {
         names.remove(removed.name());
         return new Catalog(ids, names);
     }
+
+    /** Returns whether a string may be used as a collection name. */
+    static boolean isValidName(String name) {
+        return name.matches("[a-z0-9_-]{1,128}");
+    }
 }

@@ -1,12 +1,10 @@
 package io.grape.store.state;
 
-import io.grape.codecs.sbe.ChangeNodeDecoder;
-import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.platform.HotPath;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +18,7 @@ final class ClientWrites {
     private final Replies replies;
     private final AppliedEffects effects = new AppliedEffects();
 
+    private @Nullable ClientWindow current;
     private long sessionId;
     private long correlationId;
     private long sequence;
@@ -69,90 +68,36 @@ final class ClientWrites {
      * Looks the write up in its client's window.
      *
      * @param entryIndex of the write
-     * @return the window when the write is new; null when it was answered here
+     * @return true if the write is new and must be applied; false if it is a duplicate or was rejected
      */
     @HotPath
-    @Nullable
-    ClientWindow begin(
-            long entryIndex,
-            long session,
-            long correlation,
-            long clientId,
-            long clientSequence,
-            long acknowledgedThrough,
-            long knownIndex) {
+    boolean begin(long entryIndex, RequestView request) {
         index = entryIndex;
-        sessionId = session;
-        correlationId = correlation;
-        sequence = clientSequence;
-        ClientWindow window = clients.window(clientId, knownIndex);
+        sessionId = request.sessionId();
+        correlationId = request.correlationId();
+        sequence = request.sequence();
+        long knownIndex = request.knownIndex();
+        ClientWindow window = clients.window(request.clientId(), knownIndex);
         if (window == null) {
-            replies.refused(session, correlation, ErrorCode.SESSION_EXPIRED);
-            return null;
+            replies.refused(sessionId, correlationId, ErrorCode.SESSION_EXPIRED);
+            return false;
         }
         // A late copy of a write whose answer the client has had is dropped: nobody waits for it.
-        if (!window.isAcknowledged(clientSequence)) {
-            window.acknowledge(Math.min(acknowledgedThrough, clientSequence - 1));
-            if (window.holds(clientSequence)) {
+        if (!window.isAcknowledged(sequence)) {
+            window.acknowledge(Math.min(request.acknowledgedThrough(), sequence - 1));
+            if (window.holds(sequence)) {
                 repeatOutcome(window);
-            } else if (window.isBeyond(clientSequence)) {
-                replies.refused(session, correlation, ErrorCode.SEQUENCE_OUT_OF_WINDOW);
+            } else if (window.isBeyond(sequence)) {
+                replies.refused(sessionId, correlationId, ErrorCode.SEQUENCE_OUT_OF_WINDOW);
             } else if (!window.isNew(knownIndex)) {
-                replies.refused(session, correlation, ErrorCode.SESSION_EXPIRED);
+                replies.refused(sessionId, correlationId, ErrorCode.SESSION_EXPIRED);
             } else {
-                return window;
+                current = window;
+                return true;
             }
         }
         clients.changed(window, index);
-        return null;
-    }
-
-    @Nullable
-    ClientWindow begin(long entryIndex, CreateCollectionDecoder create) {
-        return begin(
-                entryIndex,
-                create.sessionId(),
-                create.correlationId(),
-                create.clientId(),
-                create.sequence(),
-                create.acknowledgedThrough(),
-                create.knownIndex());
-    }
-
-    @Nullable
-    ClientWindow begin(long entryIndex, DropCollectionDecoder drop) {
-        return begin(
-                entryIndex,
-                drop.sessionId(),
-                drop.correlationId(),
-                drop.clientId(),
-                drop.sequence(),
-                drop.acknowledgedThrough(),
-                drop.knownIndex());
-    }
-
-    @Nullable
-    ClientWindow begin(long entryIndex, ChangeNodeDecoder change) {
-        return begin(
-                entryIndex,
-                change.sessionId(),
-                change.correlationId(),
-                change.clientId(),
-                change.sequence(),
-                change.acknowledgedThrough(),
-                change.knownIndex());
-    }
-
-    @Nullable
-    ClientWindow begin(long entryIndex, RenameCollectionDecoder rename) {
-        return begin(
-                entryIndex,
-                rename.sessionId(),
-                rename.correlationId(),
-                rename.clientId(),
-                rename.sequence(),
-                rename.acknowledgedThrough(),
-                rename.knownIndex());
+        return false;
     }
 
     @HotPath
@@ -167,18 +112,20 @@ final class ClientWrites {
         }
     }
 
+    /** Records success and replies with the number of changes, or with the id of a new collection. */
     @HotPath
-    void finish(ClientWindow window, int changed) {
-        window.put(sequence, index, changed, (short) ErrorCode.OK.value());
+    void finish(int changed) {
+        currentWindow().put(sequence, index, changed, (short) ErrorCode.OK.value());
         effects.note(index, changed > 0);
-        remember(window);
+        remember();
         replies.written(sessionId, correlationId, index, changed, false);
     }
 
+    /** Records a rejection and replies with it. */
     @HotPath
-    void finishRefused(ClientWindow window, ErrorCode code) {
-        window.put(sequence, index, 0, (short) code.value());
-        remember(window);
+    void finishRefused(ErrorCode code) {
+        currentWindow().put(sequence, index, 0, (short) code.value());
+        remember();
         replies.refused(sessionId, correlationId, code);
     }
 
@@ -187,25 +134,37 @@ final class ClientWrites {
      * applied when it owns the shard again; that it must wait is not: the same write is sent again.
      */
     @HotPath
-    void finishDisowned(ClientWindow window, ErrorCode code) {
+    void finishDisowned(ErrorCode code) {
         if (code == ErrorCode.MIGRATING) {
-            remember(window);
+            remember();
             replies.refused(sessionId, correlationId, code);
         } else {
-            finishRefused(window, code);
+            finishRefused(code);
         }
     }
 
+    /** Records a failed version condition and replies with the point's position and current version. */
     @HotPath
-    void finishMismatched(ClientWindow window, int point, long version) {
-        window.put(sequence, version, point, (short) ErrorCode.VERSION_MISMATCH.value());
-        remember(window);
+    void finishMismatched(int point, long version) {
+        currentWindow().put(sequence, version, point, (short) ErrorCode.VERSION_MISMATCH.value());
+        remember();
         replies.mismatched(sessionId, correlationId, point, version);
     }
 
+    /** Returns whether the most recent write has an outcome. */
+    boolean isFinished() {
+        return current == null;
+    }
+
     @HotPath
-    private void remember(ClientWindow window) {
-        clients.changed(window, index);
+    private ClientWindow currentWindow() {
+        return Objects.requireNonNull(current, "No write is being applied");
+    }
+
+    @HotPath
+    private void remember() {
+        clients.changed(currentWindow(), index);
+        current = null;
         clientCount = clients.size();
     }
 }

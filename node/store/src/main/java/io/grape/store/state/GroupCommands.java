@@ -106,6 +106,11 @@ public interface GroupCommands {
         return ErrorCode.NOT_OWNER;
     }
 
+    /** Checks the arguments of {@link #changeNode} before the request is appended to the log. Thread-safe. */
+    default ErrorCode validateNode(int nodeId, String endpoint) {
+        return ErrorCode.NOT_OWNER;
+    }
+
     /** Returns all of it as bytes; equal states have equal bytes. */
     byte[] save();
 

@@ -1,46 +1,32 @@
 package io.grape.store.state;
 
-import io.grape.codecs.sbe.DeleteDecoder;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.platform.HotPath;
-import io.grape.store.request.UpsertView;
 
-/** Whether a group may write all the points of a command, as of the entry that is applied; those are counted. Thread: the apply agent's. */
+/** Checks that a group owns every point that a write lists. */
 final class Ownership {
-    private final GroupCommands commands;
+    /** The table epoch of a retry whose earlier attempt may already be in the log. */
+    private static final long CHECK_AT_APPLY_ONLY = 0;
 
-    Ownership(GroupCommands commands) {
-        this.commands = commands;
+    private Ownership() {}
+
+    /** Like {@link #check}, but accepts a retry that must reach the log to learn the outcome of an earlier attempt. */
+    @HotPath
+    static ErrorCode checkBeforeAppend(RequestView request, GroupCommands group) {
+        return request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
     }
 
-    /** Returns the first answer that is not OK. */
+    /** Returns {@code OK}, or {@code NOT_OWNER} or {@code MIGRATING} for the first point that the group cannot write. */
     @HotPath
-    ErrorCode judge(int collectionId, UpsertView upsert) {
-        int count = upsert.count();
+    static ErrorCode check(RequestView request, GroupCommands group) {
+        int collectionId = request.collectionId();
+        int count = request.pointCount();
         for (int i = 0; i < count; i++) {
-            ErrorCode code = commands.judge(collectionId, upsert.idMost(i), upsert.idLeast(i));
+            ErrorCode code = group.judge(collectionId, request.idMost(i), request.idLeast(i));
             if (code != ErrorCode.OK) {
                 return code;
             }
-        }
-        for (int i = 0; i < count; i++) {
-            int bytes = upsert.dimension() * Float.BYTES + upsert.payloadLength(i);
-            commands.wrote(collectionId, upsert.idMost(i), upsert.idLeast(i), bytes);
-        }
-        return ErrorCode.OK;
-    }
-
-    /** Returns the first answer that is not OK; the decoder is at its end then, or behind that point. */
-    @HotPath
-    ErrorCode judge(int collectionId, DeleteDecoder.PointsDecoder points) {
-        while (points.hasNext()) {
-            PointIdDecoder id = points.next().id();
-            ErrorCode code = commands.judge(collectionId, id.most(), id.least());
-            if (code != ErrorCode.OK) {
-                return code;
-            }
-            commands.wrote(collectionId, id.most(), id.least(), 0);
         }
         return ErrorCode.OK;
     }

@@ -1,18 +1,14 @@
 package io.grape.store.state;
 
-import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ChangeNodeDecoder;
-import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.DeleteDecoder;
-import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.EntryType;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.TimeAdvanceDecoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.EntryApplier;
 import java.nio.ByteBuffer;
@@ -34,12 +30,10 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private final StoreFactory stores;
     private final GroupCommands commands;
     private final HandoffSteps steps = new HandoffSteps();
-    private final PointWrites points;
+    private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
+    private final RequestView request = new RequestView();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final CreateCollectionDecoder create = new CreateCollectionDecoder();
-    private final DropCollectionDecoder drop = new DropCollectionDecoder();
-    private final RenameCollectionDecoder rename = new RenameCollectionDecoder();
     private final TimeAdvanceDecoder advance = new TimeAdvanceDecoder();
 
     private volatile Catalog catalog = Catalog.EMPTY;
@@ -71,7 +65,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         this.commands = commands;
         this.stores = stores;
         this.writes = new ClientWrites(new ClientTable(maxClients), replies);
-        this.points = new PointWrites(writes, commands, expected);
         this.limits = new StateLimits(maxClients, maxCollections);
         commands.bind(new StateRows(this::catalog, writes));
     }
@@ -166,21 +159,27 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         index = entryIndex;
         writes.effects().note(entryIndex, false);
         if (entryType == EntryType.COMMAND.value()) {
-            header.wrap(payload, offset);
-            switch (header.templateId()) {
-                case UpsertDecoder.TEMPLATE_ID -> points.upsert(index, catalog, payload, offset);
-                case DeleteDecoder.TEMPLATE_ID -> points.delete(index, catalog, payload, offset);
-                case CreateCollectionDecoder.TEMPLATE_ID -> onCreate(payload, offset);
-                case DropCollectionDecoder.TEMPLATE_ID -> onDrop(payload, offset);
-                case RenameCollectionDecoder.TEMPLATE_ID -> onRename(payload, offset);
-                case TimeAdvanceDecoder.TEMPLATE_ID -> onTimeAdvance(payload, offset);
-                case ChangeNodeDecoder.TEMPLATE_ID -> onChangeNode(payload, offset);
-                case SetCatalogDecoder.TEMPLATE_ID -> onSetCatalog(CatalogEntry.decode(payload, offset));
-                case SetLimitsDecoder.TEMPLATE_ID -> limit(StateLimits.decode(payload, offset));
-                default -> onOther(header.templateId(), payload, offset, length);
+            boolean isClientWrite = request.tryWrap(payload, offset, length) && request.operation().kind() == Operation.Kind.WRITE;
+            if (!isClientWrite) {
+                applyInternalCommand(payload, offset, length);
+            } else if (writes.begin(index, request)) {
+                handlers.get(request.operation()).apply(request, index, this, writes);
+                assert writes.isFinished() : "The handler of " + request.operation() + " recorded no outcome";
             }
         }
         version++;
+    }
+
+    /** Applies a command that a node proposed itself. Such commands have no client, deduplication or reply. */
+    @HotPath
+    private void applyInternalCommand(DirectBuffer payload, int offset, int length) {
+        int templateId = header.wrap(payload, offset).templateId();
+        switch (templateId) {
+            case TimeAdvanceDecoder.TEMPLATE_ID -> onTimeAdvance(payload, offset);
+            case SetCatalogDecoder.TEMPLATE_ID -> onSetCatalog(CatalogEntry.decode(payload, offset));
+            case SetLimitsDecoder.TEMPLATE_ID -> limit(StateLimits.decode(payload, offset));
+            default -> onOther(templateId, payload, offset, length);
+        }
     }
 
     private void onOther(int templateId, DirectBuffer payload, int offset, int length) {
@@ -194,72 +193,30 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
                 + ", which this version does not know: run the version that wrote it, or a newer one");
     }
 
-    private void onCreate(DirectBuffer payload, int offset) {
-        create.wrapAndApplyHeader(payload, offset, header);
-        ClientWindow window = writes.begin(index, create);
-        if (window == null) {
-            return;
-        }
-        String name = create.name();
-        Collection existing = catalog.byName(name);
-        if (existing != null) {
-            boolean same = existing.dimension() == create.dimension() && existing.metric() == create.metric();
-            if (same) {
-                writes.finish(window, existing.id());
-                writes.effects().note(index, false);
-            } else {
-                writes.finishRefused(window, ErrorCode.COLLECTION_EXISTS);
-            }
-            return;
-        }
-        if (catalog.size() >= limits.maxCollections()) {
-            writes.finishRefused(window, ErrorCode.COLLECTION_LIMIT);
-            return;
-        }
+    /** Returns the checker for conditional writes. Apply thread only. */
+    ExpectedVersions expectedVersions() {
+        return expected;
+    }
+
+    /** Adds a collection as part of the entry being applied, and returns its id. */
+    int createCollection(String name, int dimension, Metric metric) {
         int id = nextCollectionId;
         nextCollectionId = id + 1;
-        CollectionStore store = stores.create(id, create.dimension(), create.metric());
-        catalog = catalog.with(new Collection(id, name, create.dimension(), create.metric(), store));
+        catalog = catalog.with(new Collection(id, name, dimension, metric, stores.create(id, dimension, metric)));
         catalogRevision = index;
-        writes.finish(window, id);
+        return id;
     }
 
-    private void onDrop(DirectBuffer payload, int offset) {
-        drop.wrapAndApplyHeader(payload, offset, header);
-        ClientWindow window = writes.begin(index, drop);
-        if (window == null) {
-            return;
-        }
-        Collection collection = catalog.byId(drop.collectionId());
-        if (collection == null) {
-            writes.finishRefused(window, ErrorCode.UNKNOWN_COLLECTION);
-            return;
-        }
+    /** Removes a collection as part of the entry being applied. */
+    void dropCollection(Collection collection) {
         discard(collection, catalog.without(collection));
         catalogRevision = index;
-        writes.finish(window, 1);
     }
 
-    private void onRename(DirectBuffer payload, int offset) {
-        rename.wrapAndApplyHeader(payload, offset, header);
-        ClientWindow window = writes.begin(index, rename);
-        if (window == null) {
-            return;
-        }
-        Collection collection = catalog.byId(rename.collectionId());
-        if (collection == null) {
-            writes.finishRefused(window, ErrorCode.UNKNOWN_COLLECTION);
-            return;
-        }
-        String name = rename.name();
-        Collection existing = catalog.byName(name);
-        if (existing != null && existing.id() != collection.id()) {
-            writes.finishRefused(window, ErrorCode.COLLECTION_EXISTS);
-            return;
-        }
+    /** Renames a collection as part of the entry being applied. */
+    void renameCollection(Collection collection, String name) {
         catalog = catalog.without(collection).with(collection.named(name));
         catalogRevision = index;
-        writes.finish(window, 1);
     }
 
     /** Has a store that holds the same points take the place of a collection's, which is discarded. Thread: the apply agent's, between entries. */
@@ -295,21 +252,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         catalog = next;
         nextCollectionId = told.nextCollectionId();
         catalogRevision = told.revision();
-    }
-
-    private void onChangeNode(DirectBuffer payload, int offset) {
-        ChangeNodeDecoder change = new ChangeNodeDecoder().wrapAndApplyHeader(payload, offset, header);
-        ClientWindow window = writes.begin(index, change);
-        if (window == null) {
-            return;
-        }
-        boolean isForced = change.isForced() == BooleanType.TRUE;
-        ErrorCode code = commands.changeNode(change.nodeId(), change.endpoint(), isForced);
-        if (code == ErrorCode.OK) {
-            writes.finish(window, 1);
-        } else {
-            writes.finishRefused(window, code);
-        }
     }
 
     /** Lower limits take nothing away that is there. */

@@ -1,11 +1,9 @@
 package io.grape.store.query;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.CountDecoder;
-import io.grape.codecs.sbe.CountReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyEncoder;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ScrollDecoder;
 import io.grape.store.group.HostedGroup;
@@ -13,16 +11,10 @@ import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreScanner;
-import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorsException;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
-/**
- * Answers {@code Count} and {@code Scroll}. A page that would be longer than a message may be is cut short, and the next one goes
- * on behind it. Thread: the query agent's.
- */
-final class ScanExecutor {
+/** Reads one page of points. A page is truncated to the maximum message length, and the next page resumes from there. */
+final class ScrollHandler implements ReadHandler {
     private static final long NEWEST = -1;
     private static final int NO_MORE = 0;
     private static final int MORE = 1;
@@ -35,67 +27,22 @@ final class ScanExecutor {
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer payloads = new ExpandableDirectByteBuffer(4096);
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
-    private final CountDecoder count = new CountDecoder();
-    private final CountReplyEncoder counted = new CountReplyEncoder();
     private final ScrollDecoder scroll = new ScrollDecoder();
     private final GetReplyEncoder page = new GetReplyEncoder();
 
-    private final CoverPin pin;
+    private final CoverPin ownership;
 
-    ScanExecutor(QueryContext context, ResponseSender replies) {
+    ScrollHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.scanners = new StoreReaders<>(context.groups(), CollectionStore::newScanner, StoreScanner::close);
         this.replies = replies;
-        this.pin = new CoverPin(context.groups().metadata());
+        this.ownership = new CoverPin(context.groups().metadata());
     }
 
-    void count(HostedGroup group, DirectBuffer message, int offset) {
-        count.wrapAndApplyHeader(message, offset, header);
-        // First: a store that a snapshot has replaced still says how many points it had.
-        pin.begin(group);
-        Collection collection = group.state().catalog().byId(count.collectionId());
-        if (collection == null) {
-            replies.refused(count.sessionId(), count.correlationId(), context.absent(group, count.collectionId()));
-            return;
-        }
-        long index = group.appliedIndex().getAsLong();
-        long points = collection.store().size();
-        ErrorCode code = pin.end();
-        if (code != ErrorCode.OK) {
-            replies.refused(count.sessionId(), count.correlationId(), code);
-            return;
-        }
-        counted.wrapAndApplyHeader(reply, 0, replyHeader)
-                .sessionId(count.sessionId())
-                .correlationId(count.correlationId())
-                .groupId(group.groupId())
-                .index(index)
-                .points(points)
-                .shardCount(pin.cover().count())
-                .shardsHash(pin.cover().hash());
-        replies.send(count.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + counted.encodedLength());
-    }
-
-    void scroll(HostedGroup group, DirectBuffer message, int offset) {
-        scroll.wrapAndApplyHeader(message, offset, header);
-        ErrorCode code = ErrorCode.OK;
-        try {
-            code = answer(group);
-        } catch (VectorsException closed) {
-            if (closed.reason() != Reason.STORE_CLOSED) {
-                throw closed;
-            }
-            boolean lives = group.state().catalog().byId(scroll.collectionId()) != null;
-            code = lives ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION;
-        }
-        if (code != ErrorCode.OK) {
-            replies.refused(scroll.sessionId(), scroll.correlationId(), code);
-        }
-    }
-
-    private ErrorCode answer(HostedGroup group) {
+    @Override
+    public ErrorCode execute(RequestView request, HostedGroup group) {
+        request.decode(scroll);
         Collection collection = group.state().catalog().byId(scroll.collectionId());
         if (collection == null) {
             return context.absent(group, scroll.collectionId());
@@ -113,13 +60,13 @@ final class ScanExecutor {
         long afterLeast = scroll.after().least();
         StoreScanner scanner = scanners.of(group.groupId(), collection);
         try {
-            pin.begin(group);
+            ownership.begin(group);
             int found = scanner.scan(fromStart, afterMost, afterLeast, limit, scroll.moment());
             if (found < 0) {
                 return found == StoreScanner.OVER ? ErrorCode.COMPACTED : ErrorCode.POSITION_NOT_REACHED;
             }
-            // A later page is of the moment of the first, whatever has come or gone since.
-            ErrorCode moved = scroll.moment() == NEWEST ? pin.end() : ErrorCode.OK;
+            // Later pages read the first page's snapshot, so migrations since then do not affect them.
+            ErrorCode moved = scroll.moment() == NEWEST ? ownership.end() : ErrorCode.OK;
             return moved != ErrorCode.OK ? moved : send(group.groupId(), index, collection.dimension(), scanner, found);
         } finally {
             scanner.finish();
@@ -140,8 +87,8 @@ final class ScanExecutor {
                 .dimension(withVectors ? dimension : 0)
                 .moment(scanner.moment())
                 .more(fitting < found || scanner.hasMore() ? MORE : NO_MORE)
-                .shardCount(pin.cover().count())
-                .shardsHash(pin.cover().hash())
+                .shardCount(ownership.cover().count())
+                .shardsHash(ownership.cover().hash())
                 .pointsCount(fitting);
         int vectorsLength = 0;
         int payloadsLength = 0;
@@ -162,7 +109,7 @@ final class ScanExecutor {
         return ErrorCode.OK;
     }
 
-    /** Returns how many of the found points one message has room for. */
+    /** Returns how many of the scanned points fit in one reply. */
     private int fitting(StoreScanner scanner, int found, int vectorBytes, boolean withPayloads) {
         long bytes = FIXED_BYTES;
         for (int i = 0; i < found; i++) {

@@ -1,10 +1,10 @@
 package io.grape.store.query;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.platform.HotPath;
@@ -14,16 +14,14 @@ import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreReader;
-import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorsException;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /**
- * Answers {@code Get}. A reply that would be longer than a message may be is refused as a whole: the client asks for
- * fewer points. Thread: the query agent's. Allocates on the first get of a collection only.
+ * Reads points by id. The request is rejected if the reply would exceed the maximum message length.
+ *
+ * <p>Allocates only on the first read of a collection.
  */
-final class GetExecutor {
+final class GetHandler implements ReadHandler {
     private static final long ABSENT = -1;
 
     private final QueryContext context;
@@ -32,60 +30,34 @@ final class GetExecutor {
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer payloads = new ExpandableDirectByteBuffer(4096);
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
-    private final GetDecoder request = new GetDecoder();
+    private final GetDecoder get = new GetDecoder();
     private final GetReplyEncoder found = new GetReplyEncoder();
 
-    private HostedGroup group;
     private int vectorsLength;
     private int payloadsLength;
 
-    GetExecutor(QueryContext context, ResponseSender replies) {
+    GetHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.readers = new StoreReaders<>(context.groups(), CollectionStore::newReader, StoreReader::close);
         this.replies = replies;
-        this.group = context.groups().metadata();
     }
 
+    @Override
     @HotPath
-    void execute(HostedGroup answering, DirectBuffer message, int offset) {
-        group = answering;
-        request.wrapAndApplyHeader(message, offset, header);
-        try {
-            answer();
-        } catch (VectorsException ex) {
-            onClosed(ex);
-        }
-    }
-
-    /** The collection was dropped, or its store gave way to an installed snapshot, after it was looked up. */
-    private void onClosed(VectorsException closed) {
-        if (closed.reason() != Reason.STORE_CLOSED) {
-            throw closed;
-        }
-        boolean lives = group.state().catalog().byId(request.collectionId()) != null;
-        replies.refused(
-                request.sessionId(),
-                request.correlationId(),
-                lives ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION);
-    }
-
-    @HotPath
-    private void answer() {
-        long sessionId = request.sessionId();
-        long correlationId = request.correlationId();
-        Collection collection = group.state().catalog().byId(request.collectionId());
+    public ErrorCode execute(RequestView request, HostedGroup group) {
+        request.decode(get);
+        long sessionId = get.sessionId();
+        long correlationId = get.correlationId();
+        Collection collection = group.state().catalog().byId(get.collectionId());
         if (collection == null) {
-            replies.refused(sessionId, correlationId, context.absent(group, request.collectionId()));
-            return;
+            return context.absent(group, get.collectionId());
         }
-        boolean withVectors = request.withVectors() == BooleanType.TRUE;
-        GetDecoder.PointsDecoder points = request.points();
+        boolean withVectors = get.withVectors() == BooleanType.TRUE;
+        GetDecoder.PointsDecoder points = get.points();
         int count = points.count();
         if (count == 0 || count > context.limits().maxBatchPoints()) {
-            replies.refused(sessionId, correlationId, count == 0 ? ErrorCode.EMPTY_BATCH : ErrorCode.BATCH_TOO_LARGE);
-            return;
+            return count == 0 ? ErrorCode.EMPTY_BATCH : ErrorCode.BATCH_TOO_LARGE;
         }
         long index = group.appliedIndex().getAsLong();
         GetReplyEncoder.PointsEncoder each = found.wrapAndApplyHeader(reply, 0, replyHeader)
@@ -104,41 +76,39 @@ final class GetExecutor {
         StoreReader reader = readers.of(group.groupId(), collection);
         while (points.hasNext()) {
             PointIdDecoder id = points.next().id();
-            // Before and after: the shard may come or go while the point is looked up.
-            ErrorCode code = judge(collection, id.most(), id.least());
+            // Check before and after the lookup, because the shard may migrate in between.
+            ErrorCode code = checkOwnership(group, collection, id.most(), id.least());
             if (code == ErrorCode.OK) {
-                count(collection, id.most(), id.least());
+                recordRead(group, collection, id.most(), id.least());
                 put(each.next(), reader, id.most(), id.least(), withVectors, collection.dimension());
-                code = judge(collection, id.most(), id.least());
+                code = checkOwnership(group, collection, id.most(), id.least());
             }
             if (code != ErrorCode.OK) {
-                replies.refused(sessionId, correlationId, code);
-                return;
+                return code;
             }
             if (vectorsLength + payloadsLength > context.maxReplyLength()) {
-                replies.refused(sessionId, correlationId, ErrorCode.BATCH_TOO_LARGE);
-                return;
+                return ErrorCode.BATCH_TOO_LARGE;
             }
         }
         found.putVectors(vectors, 0, vectorsLength).putPayloads(payloads, 0, payloadsLength);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + found.encodedLength();
         if (length > context.maxReplyLength()) {
-            replies.refused(sessionId, correlationId, ErrorCode.BATCH_TOO_LARGE);
-        } else {
-            replies.send(sessionId, reply, length);
+            return ErrorCode.BATCH_TOO_LARGE;
         }
+        replies.send(sessionId, reply, length);
+        return ErrorCode.OK;
     }
 
     @HotPath
-    private void count(Collection collection, long most, long least) {
+    private static void recordRead(HostedGroup group, Collection collection, long most, long least) {
         if (group.state().commands() instanceof OwnedShards owned) {
             owned.counters().read(owned.shardOf(collection.id(), most, least));
         }
     }
 
-    /** Only writes wait while a shard is handed over: nobody overwrites it as long as this group owns it. */
+    /** A migrating shard stays readable, because no other group accepts writes to it while this group owns it. */
     @HotPath
-    private ErrorCode judge(Collection collection, long most, long least) {
+    private static ErrorCode checkOwnership(HostedGroup group, Collection collection, long most, long least) {
         ErrorCode code = group.state().commands().judge(collection.id(), most, least);
         return code == ErrorCode.MIGRATING ? ErrorCode.OK : code;
     }

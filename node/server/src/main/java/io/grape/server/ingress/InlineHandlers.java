@@ -1,0 +1,55 @@
+package io.grape.server.ingress;
+
+import io.grape.cluster.migration.ShardMoves;
+import io.grape.cluster.rebalance.RebalanceDesk;
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MoveShardDecoder;
+import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.server.session.ReplyPublisher;
+import java.util.function.IntFunction;
+
+/** Registers the handler of each inline operation. Each delegates to the component that owns the state involved. */
+final class InlineHandlers {
+    private InlineHandlers() {}
+
+    /** Creates the handlers for the ingress thread. */
+    static HandlerRegistry<InlineHandler> create(IntFunction<ChangeReader> changes, RequestGate.Operators controllers, ReplyPublisher replies) {
+        return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
+                .add(Operation.READ_CHANGES, readChanges(changes, replies))
+                .add(Operation.MOVE_SHARD, moveShard(controllers.moves(), replies))
+                .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
+                .add(Operation.CHANGE_PLACEMENT, (request, group) -> controllers.admin().changePlacement(request))
+                .add(Operation.PLACEMENT_QUERY, (request, group) -> controllers.admin().queryPlacement(request))
+                .build();
+    }
+
+    private static InlineHandler readChanges(IntFunction<ChangeReader> changes, ReplyPublisher replies) {
+        ReadChangesDecoder decoder = new ReadChangesDecoder();
+        return (request, group) -> changes.apply(group.groupId()).read(request.decode(decoder), replies);
+    }
+
+    private static InlineHandler rebalance(RebalanceDesk controller, ReplyPublisher replies) {
+        RebalanceRequestDecoder decoder = new RebalanceRequestDecoder();
+        return (request, group) -> controller.answer(request.decode(decoder), replies);
+    }
+
+    /** Replies once the metadata group has accepted the request. The shard table shows when the migration is complete. */
+    private static InlineHandler moveShard(ShardMoves moves, ReplyPublisher replies) {
+        MoveShardDecoder move = new MoveShardDecoder();
+        return (request, group) -> {
+            long sessionId = request.sessionId();
+            long correlationId = request.correlationId();
+            request.decode(move);
+            return moves.request(move.shard(), move.destination(), code -> {
+                if (code == ErrorCode.OK) {
+                    replies.written(sessionId, correlationId, 0, 1, false);
+                } else {
+                    replies.refused(sessionId, correlationId, code);
+                }
+            });
+        };
+    }
+}

@@ -1,0 +1,24 @@
+package io.grape.store.query;
+
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
+import io.grape.store.state.ResponseSender;
+
+/** Registers the handler of each read operation. */
+final class ReadHandlers {
+    private ReadHandlers() {}
+
+    /** Creates the handlers for one query thread. */
+    static HandlerRegistry<ReadHandler> create(QueryContext context, ResponseSender replies) {
+        return HandlerRegistry.<ReadHandler>builder(Operation.Kind.READ)
+                .add(Operation.GET, new GetHandler(context, replies))
+                .add(Operation.SEARCH, new SearchHandler(context, replies))
+                .add(Operation.SEARCH_BATCH, new SearchBatchHandler(context, replies))
+                .add(Operation.COUNT, new CountHandler(context, replies))
+                .add(Operation.SCROLL, new ScrollHandler(context, replies))
+                .add(Operation.LIST_COLLECTIONS, new ListCollectionsHandler(context, replies))
+                .add(Operation.STATUS, new StatusHandler(context, replies))
+                .add(Operation.ROUTE_QUERY, new RouteQueryHandler(context, replies))
+                .build();
+    }
+}

@@ -1,0 +1,63 @@
+package io.grape.store.state;
+
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.DeleteDecoder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.store.request.UpsertView;
+
+/** Deletes a batch of points atomically. */
+final class DeleteHandler implements WriteHandler {
+    private final DeleteDecoder delete = new DeleteDecoder();
+
+    @Override
+    @HotPath
+    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+        DeleteDecoder.PointsDecoder points = request.decode(delete).points();
+        while (points.hasNext()) {
+            if (!UpsertView.isExpectedVersion(points.next().expectedVersion())) {
+                return ErrorCode.MALFORMED_MESSAGE;
+            }
+        }
+        if (state.catalog().byId(request.collectionId()) == null) {
+            return ErrorCode.UNKNOWN_COLLECTION;
+        }
+        return Ownership.checkBeforeAppend(request, state.commands());
+    }
+
+    @Override
+    @HotPath
+    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            outcome.finishRefused(ErrorCode.UNKNOWN_COLLECTION);
+            return;
+        }
+        GroupCommands commands = state.commands();
+        ErrorCode ownership = Ownership.check(request, commands);
+        if (ownership != ErrorCode.OK) {
+            outcome.finishDisowned(ownership);
+            return;
+        }
+        int count = request.pointCount();
+        for (int i = 0; i < count; i++) {
+            commands.wrote(collection.id(), request.idMost(i), request.idLeast(i), 0);
+        }
+        ExpectedVersions expected = state.expectedVersions();
+        if (!expected.hold(collection, request.decode(delete).points())) {
+            outcome.finishMismatched(expected.point(), expected.version());
+            return;
+        }
+        int deleted = 0;
+        boolean trackChanges = commands.watchesChanges();
+        for (int i = 0; i < count; i++) {
+            if (trackChanges) {
+                commands.changed(collection.id(), request.idMost(i), request.idLeast(i), index);
+            }
+            if (collection.store().delete(request.idMost(i), request.idLeast(i), index)) {
+                deleted++;
+            }
+        }
+        outcome.finish(deleted);
+    }
+}

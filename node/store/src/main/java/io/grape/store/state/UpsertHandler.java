@@ -1,0 +1,127 @@
+package io.grape.store.state;
+
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.HotPath;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.request.UpsertView;
+import io.grape.vectors.model.VectorCheck;
+import org.agrona.DirectBuffer;
+
+/** Inserts or replaces a batch of points atomically. */
+final class UpsertHandler implements WriteHandler {
+    private final UpsertView upsert = new UpsertView();
+    private final VectorCheck vectorCheck = new VectorCheck();
+
+    @Override
+    @HotPath
+    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+        upsert.wrap(request.buffer(), request.offset());
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            return ErrorCode.UNKNOWN_COLLECTION;
+        }
+        if (upsert.dimension() != collection.dimension()) {
+            return ErrorCode.DIMENSION_MISMATCH;
+        }
+        if (!upsert.isConsistent()) {
+            return ErrorCode.MALFORMED_MESSAGE;
+        }
+        ErrorCode code = checkCapacity(collection, limits.maxInFlightBytes() + state.commands().arrivingBytes());
+        if (code == ErrorCode.OK) {
+            code = checkPoints(collection, limits.node());
+        }
+        if (code == ErrorCode.OK) {
+            code = Ownership.checkBeforeAppend(request, state.commands());
+        }
+        // Back-pressure is checked last, because points that pass it are counted as written.
+        return code == ErrorCode.OK && collection.store().mustWait(upsert.count()) ? ErrorCode.BACK_PRESSURE : code;
+    }
+
+    @Override
+    @HotPath
+    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+        upsert.wrap(request.buffer(), request.offset());
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            outcome.finishRefused(ErrorCode.UNKNOWN_COLLECTION);
+            return;
+        }
+        if (collection.dimension() != upsert.dimension()) {
+            outcome.finishRefused(ErrorCode.DIMENSION_MISMATCH);
+            return;
+        }
+        GroupCommands commands = state.commands();
+        ErrorCode ownership = Ownership.check(request, commands);
+        if (ownership != ErrorCode.OK) {
+            outcome.finishDisowned(ownership);
+            return;
+        }
+        int count = upsert.count();
+        for (int i = 0; i < count; i++) {
+            int bytes = upsert.dimension() * Float.BYTES + upsert.payloadLength(i);
+            commands.wrote(collection.id(), upsert.idMost(i), upsert.idLeast(i), bytes);
+        }
+        ExpectedVersions expected = state.expectedVersions();
+        if (!expected.hold(collection, upsert)) {
+            outcome.finishMismatched(expected.point(), expected.version());
+            return;
+        }
+        writePoints(collection, commands, index);
+        outcome.finish(count);
+    }
+
+    /**
+     * Checks that the store can hold this batch in addition to unapplied entries and incoming shards. A committed entry must be
+     * applied, so a lack of capacity has to be detected before the append.
+     */
+    @HotPath
+    private ErrorCode checkCapacity(Collection collection, long pendingBytes) {
+        long minPointBytes = UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) collection.dimension() * Float.BYTES;
+        long points = upsert.count() + pendingBytes / minPointBytes;
+        return collection.store().admission(points, upsert.payloadsLength() + pendingBytes);
+    }
+
+    @HotPath
+    private ErrorCode checkPoints(Collection collection, NodeLimits limits) {
+        for (int i = 0; i < upsert.count(); i++) {
+            if (upsert.payloadLength(i) > limits.maxPayloadLength()) {
+                return ErrorCode.PAYLOAD_TOO_LARGE;
+            }
+            VectorCheck.Verdict verdict = vectorCheck.check(
+                    upsert.buffer(), upsert.vectorOffset(i), collection.dimension(), Shapes.metric(collection.metric()));
+            if (verdict != VectorCheck.Verdict.OK) {
+                return Shapes.refusal(verdict);
+            }
+        }
+        return ErrorCode.OK;
+    }
+
+    @HotPath
+    private void writePoints(Collection collection, GroupCommands commands, long index) {
+        DirectBuffer message = upsert.buffer();
+        CollectionStore store = collection.store();
+        int payloadOffset = upsert.payloadsOffset();
+        int count = upsert.count();
+        store.announce(count, message, upsert.vectorOffset(0));
+        for (int i = 0; i < count; i++) {
+            int payloadLength = upsert.payloadLength(i);
+            store.upsert(
+                    upsert.idMost(i),
+                    upsert.idLeast(i),
+                    commands.versionOf(collection.id(), upsert.idMost(i), upsert.idLeast(i), index),
+                    message,
+                    upsert.vectorOffset(i),
+                    message,
+                    payloadOffset,
+                    payloadLength);
+            payloadOffset += payloadLength;
+        }
+        if (commands.watchesChanges()) {
+            for (int i = 0; i < count; i++) {
+                commands.changed(collection.id(), upsert.idMost(i), upsert.idLeast(i), index);
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.grape.store.state;
+
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+
+/**
+ * Implements one {@linkplain Operation.Kind#WRITE write operation}. Handlers are registered in {@link WriteHandlers}.
+ *
+ * <p>Validation and apply run on different threads and on different instances. A handler may keep flyweights in fields, but
+ * cannot pass state from one step to the other.
+ */
+interface WriteHandler {
+    /**
+     * Checks a request on the leader's ingress thread before it is appended to the log.
+     *
+     * @param state the group's state, which may change concurrently; must not be modified
+     * @return {@code OK}, or the error to send to the client
+     */
+    ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits);
+
+    /**
+     * Applies a committed request on each replica's apply thread. Duplicates have already been filtered out.
+     *
+     * <p>The result must depend only on the request and the replicated state. Checks of that state must be repeated here, because
+     * other entries may have been applied since validation.
+     *
+     * @param index the log index of the request
+     * @param outcome records the result and replies; call exactly one of its {@code finish} methods
+     */
+    void apply(RequestView request, long index, StateMachine state, ClientWrites outcome);
+}

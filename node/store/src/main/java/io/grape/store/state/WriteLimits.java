@@ -1,0 +1,11 @@
+package io.grape.store.state;
+
+import io.grape.store.config.NodeLimits;
+
+/**
+ * The node-local limits against which writes are validated. They may differ between replicas, so apply never uses them.
+ *
+ * @param node limits on the size of a request
+ * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
+ */
+record WriteLimits(NodeLimits node, long maxInFlightBytes) {}
