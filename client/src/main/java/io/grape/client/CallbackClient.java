@@ -1,7 +1,6 @@
 package io.grape.client;
 
 import io.grape.client.session.ClientCore;
-import io.grape.client.session.RequestSlot;
 import io.grape.platform.HotPath;
 import java.util.Objects;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
@@ -19,16 +18,14 @@ public final class CallbackClient {
     /** More than are in flight: one more may be between its outcome and its return. */
     private static final int SPARE_REPLIES = 64;
 
-    private final ClientCore core;
-    private final GroupCalls calls;
-    private final long timeoutNs;
+    private final int maxInFlight;
+    private final RequestRouter router;
     private final ManyToManyConcurrentArrayQueue<CallbackReply> spare;
 
-    CallbackClient(ClientCore core, RequestEncoder[] encoders, long timeoutNs) {
-        this.core = core;
-        this.timeoutNs = timeoutNs;
-        this.calls = new GroupCalls(core, encoders, false, timeoutNs);
-        int count = encoders.length + SPARE_REPLIES;
+    CallbackClient(ClientCore core, long timeoutNs) {
+        this.maxInFlight = core.maxInFlight();
+        this.router = new RequestRouter(core, false, timeoutNs);
+        int count = maxInFlight + SPARE_REPLIES;
         this.spare = new ManyToManyConcurrentArrayQueue<>(count);
         for (int i = 0; i < count; i++) {
             spare.offer(new CallbackReply(spare));
@@ -47,9 +44,7 @@ public final class CallbackClient {
     @HotPath
     public boolean upsert(CollectionInfo collection, PointBatch batch, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        RequestChecks.batch(collection, batch, core.maxBatchPoints(), core.maxMessageLength());
-        CallbackReply reply = reply().forWrite(callback);
-        return sent(calls.upsert(collection, batch, reply), reply);
+        return send(router.request().upsert(collection, batch), reply().forWrite(callback));
     }
 
     /**
@@ -62,8 +57,8 @@ public final class CallbackClient {
      */
     @HotPath
     public boolean delete(CollectionInfo collection, long[] ids, WriteCallback callback) {
-        RequestChecks.ids(ids);
-        return delete(collection, ids, null, callback);
+        Objects.requireNonNull(callback, "callback");
+        return send(router.request().delete(collection, null, ids, null), reply().forWrite(callback));
     }
 
     /**
@@ -78,16 +73,8 @@ public final class CallbackClient {
     @HotPath
     public boolean deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions, WriteCallback callback) {
         RequestChecks.expectedVersions(ids, expectedVersions);
-        return delete(collection, ids, expectedVersions, callback);
-    }
-
-    @HotPath
-    private boolean delete(
-            CollectionInfo collection, long[] ids, long @Nullable [] expectedVersions, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        RequestChecks.count(ids.length, core.maxBatchPoints());
-        CallbackReply reply = reply().forWrite(callback);
-        return sent(calls.delete(collection, null, ids, expectedVersions, reply), reply);
+        return send(router.request().delete(collection, null, ids, expectedVersions), reply().forWrite(callback));
     }
 
     /**
@@ -116,11 +103,8 @@ public final class CallbackClient {
             SearchOptions options,
             SearchCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        Objects.requireNonNull(consistency, "consistency");
-        RequestChecks.options(options);
-        RequestChecks.dimension("The query", query.length, collection);
-        CallbackReply reply = reply().forSearch(callback);
-        return sent(calls.search(target(consistency), collection, query, k, consistency, options, reply), reply);
+        ClientRequest request = router.request().search(collection, query, k, options);
+        return send(request.at(consistency), reply().forSearch(callback));
     }
 
     /**
@@ -137,29 +121,23 @@ public final class CallbackClient {
     public boolean get(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency, GetCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        Objects.requireNonNull(consistency, "consistency");
-        RequestChecks.ids(ids);
-        CallbackReply reply = reply().forGet(callback);
-        return sent(calls.get(target(consistency), collection, null, ids, withVectors, consistency, reply), reply);
+        ClientRequest request = router.request().get(collection, null, ids, withVectors);
+        return send(request.at(consistency), reply().forGet(callback));
     }
 
     /**
      * Returns what is asked of a whole collection, of one group at a time: count, scroll, several searches at once, changes, another
-     * name. Made once and kept: it holds an encoder for each request in flight.
+     * name. Made once and kept: it pools a reply cursor for each request in flight.
      *
      * @param groupId one of {@link GrapeClient#groupIds}
      */
     public GroupCallbacks group(CollectionInfo collection, int groupId) {
-        return new GroupCallbacks(core, collection, groupId, timeoutNs);
+        return new GroupCallbacks(router, collection, groupId, maxInFlight);
     }
 
     @HotPath
-    static int target(Consistency consistency) {
-        return consistency.kind() == Consistency.Kind.LINEARIZABLE ? RequestSlot.LEADER : RequestSlot.ANY_NODE;
-    }
-
-    @HotPath
-    private static boolean sent(boolean isSent, CallbackReply reply) {
+    private boolean send(ClientRequest request, CallbackReply reply) {
+        boolean isSent = router.send(request, reply);
         if (!isSent) {
             reply.giveBack();
         }

@@ -1,15 +1,24 @@
 package io.grape.client;
 
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
+import io.grape.codecs.sbe.CreateCollectionDecoder;
+import io.grape.codecs.sbe.DeleteDecoder;
+import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.HandoffAction;
+import io.grape.codecs.sbe.HandoffCommandDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UpsertDecoder;
+import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
 
 /**
  * Follows what is written to a group, out of its log: each committed write that changed something, once, in order.
@@ -25,19 +34,17 @@ public final class ChangeFeed {
     private static final long MOST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final GrapeClient client;
-    private final ClientCore core;
-    private final long timeoutNs;
+    private final RequestRouter router;
     private Position next;
 
-    ChangeFeed(GrapeClient client, ClientCore core, Position from, long timeoutNs) {
+    ChangeFeed(GrapeClient client, RequestRouter router, Position from) {
         if (from.index() < 1) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "A log begins at index 1, not " + from.index() + ".");
         }
         this.client = client;
-        this.core = core;
+        this.router = router;
         this.next = from;
-        this.timeoutNs = timeoutNs;
     }
 
     /** Returns the position of the next entry that is asked for. */
@@ -80,10 +87,102 @@ public final class ChangeFeed {
      * @return completes with a page, perhaps an empty one, or with COMPACTED
      */
     public CompletableFuture<ChangesPage> readAsync(Position from) {
-        RequestSlot slot = core.acquire(timeoutNs);
-        int length = new CollectionRequests().changes(slot.buffer(), from.groupId(), from.index(), PAGE_BYTES);
-        FutureReply<ChangesPage> reply = new FutureReply<>(ChangesReplyDecoder.TEMPLATE_ID, CollectionReplies::changes);
-        core.submit(slot, length, false, RequestSlot.ANY_NODE, from.groupId(), reply, timeoutNs);
-        return reply;
+        ClientRequest request = router.request().readChanges(from.groupId(), from.index());
+        return router.call(request, (buffer, offset, positions) -> decodePage(buffer, offset));
+    }
+
+    private static ChangesPage decodePage(DirectBuffer buffer, int offset) {
+        ChangesReplyDecoder reply =
+                new ChangesReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        ChangesReplyDecoder.ChangesDecoder entries = reply.changes();
+        int count = entries.count();
+        long[] indices = new long[count];
+        int[] lengths = new int[count];
+        for (int i = 0; i < count; i++) {
+            entries.next();
+            indices[i] = entries.index();
+            lengths[i] = entries.length();
+        }
+        int at = reply.limit() + ChangesReplyDecoder.framesHeaderLength();
+        List<Change> changes = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            changes.add(change(buffer, at, new Position(reply.groupId(), indices[i])));
+            at += lengths[i];
+        }
+        return new ChangesPage(
+                changes, new Position(reply.groupId(), reply.nextIndex()), reply.nextIndex() > reply.index());
+    }
+
+    private static Change change(DirectBuffer buffer, int at, Position position) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, at);
+        return switch (header.templateId()) {
+            case UpsertDecoder.TEMPLATE_ID -> upsert(buffer, at, header, position);
+            case DeleteDecoder.TEMPLATE_ID -> {
+                DeleteDecoder delete = new DeleteDecoder().wrapAndApplyHeader(buffer, at, header);
+                int collectionId = delete.collectionId();
+                List<StoredPoint> points = new ArrayList<>();
+                for (DeleteDecoder.PointsDecoder each : delete.points()) {
+                    points.add(new StoredPoint(each.id().most(), each.id().least(), StoredPoint.ABSENT, null, null));
+                }
+                yield new Change(position, Change.Kind.DELETED, collectionId, "", points);
+            }
+            case CreateCollectionDecoder.TEMPLATE_ID -> {
+                CreateCollectionDecoder create = new CreateCollectionDecoder().wrapAndApplyHeader(buffer, at, header);
+                yield new Change(position, Change.Kind.CREATED, -1, create.name(), List.of());
+            }
+            case DropCollectionDecoder.TEMPLATE_ID -> {
+                DropCollectionDecoder drop = new DropCollectionDecoder().wrapAndApplyHeader(buffer, at, header);
+                yield new Change(position, Change.Kind.DROPPED, drop.collectionId(), "", List.of());
+            }
+            case RenameCollectionDecoder.TEMPLATE_ID -> {
+                RenameCollectionDecoder rename = new RenameCollectionDecoder().wrapAndApplyHeader(buffer, at, header);
+                yield new Change(position, Change.Kind.RENAMED, rename.collectionId(), rename.name(), List.of());
+            }
+            case HandoffCommandDecoder.TEMPLATE_ID -> {
+                HandoffCommandDecoder handoff = new HandoffCommandDecoder().wrapAndApplyHeader(buffer, at, header);
+                boolean came = handoff.action() == HandoffAction.OWN;
+                yield new Change(
+                        position,
+                        came ? Change.Kind.SHARD_CAME : Change.Kind.SHARD_LEFT,
+                        -1,
+                        "",
+                        List.of(),
+                        new Change.ShardMove(handoff.shard(), handoff.shardEpoch(), handoff.otherGroup()));
+            }
+            default -> throw new IllegalArgumentException("a change of template " + header.templateId());
+        };
+    }
+
+    private static Change upsert(DirectBuffer buffer, int at, MessageHeaderDecoder header, Position position) {
+        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, at, header);
+        int dimension = upsert.dimension();
+        UpsertDecoder.PointsDecoder each = upsert.points();
+        int count = each.count();
+        long[] most = new long[count];
+        long[] least = new long[count];
+        int[] payloadLengths = new int[count];
+        for (int i = 0; i < count; i++) {
+            each.next();
+            most[i] = each.id().most();
+            least[i] = each.id().least();
+            payloadLengths[i] = each.payloadLength();
+        }
+        int vectors = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
+        int payloads = vectors + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
+        List<StoredPoint> points = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            float[] vector = new float[dimension];
+            for (int j = 0; j < dimension; j++) {
+                vector[j] = buffer.getFloat(vectors + (i * dimension + j) * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
+            }
+            byte[] payload = null;
+            if (payloadLengths[i] > 0) {
+                payload = new byte[payloadLengths[i]];
+                buffer.getBytes(payloads, payload);
+                payloads += payloadLengths[i];
+            }
+            points.add(new StoredPoint(most[i], least[i], position.index(), vector, payload));
+        }
+        return new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
     }
 }

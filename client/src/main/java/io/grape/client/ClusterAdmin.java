@@ -11,13 +11,12 @@ import io.grape.codecs.sbe.PlacementWish;
  */
 public final class ClusterAdmin {
     private static final int NO_NODE = -1;
+    private static final int NO_GROUP = 0;
 
-    private final Collections requests;
-    private final PlacementCalls placements;
+    private final RequestRouter router;
 
-    ClusterAdmin(Collections requests, PlacementCalls placements) {
-        this.requests = requests;
-        this.placements = placements;
+    ClusterAdmin(RequestRouter router) {
+        this.router = router;
     }
 
     /**
@@ -33,7 +32,7 @@ public final class ClusterAdmin {
         if (endpoint.isBlank()) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "A node that joins has an endpoint, host:port.");
         }
-        requests.changeNode(nodeId, endpoint, false);
+        execute(router.request().changeNode(nodeId, endpoint, false));
     }
 
     /**
@@ -43,7 +42,7 @@ public final class ClusterAdmin {
      * @throws GrapeException NODE_NOT_EMPTY while it holds replicas, or is to hold them
      */
     public void removeNode(int nodeId) {
-        requests.changeNode(nodeId, "", false);
+        execute(router.request().changeNode(nodeId, "", false));
     }
 
     /**
@@ -53,12 +52,12 @@ public final class ClusterAdmin {
      * @param nodeId its number
      */
     public void forceRemoveNode(int nodeId) {
-        requests.changeNode(nodeId, "", true);
+        execute(router.request().changeNode(nodeId, "", true));
     }
 
     /** Returns where the replicas stand, and where they should, as the leader of group 0 knows it. */
     public ReplicaPlacement placement() {
-        return placements.placement();
+        return GrapeClient.await(router.call(router.request().placementQuery(), ReplyDecoder::placement));
     }
 
     /**
@@ -71,7 +70,7 @@ public final class ClusterAdmin {
      * @throws GrapeException INVALID_CONFIGURATION, naming why it cannot be
      */
     public void moveReplica(int groupId, int from, int to) {
-        placements.moveReplica(groupId, from, to);
+        execute(router.request().changePlacement(PlacementWish.MOVE_REPLICA, groupId, from, to));
     }
 
     /**
@@ -80,12 +79,12 @@ public final class ClusterAdmin {
      * @throws GrapeException INVALID_CONFIGURATION, naming the groups for whose replicas no other node has room
      */
     public void drain(int nodeId) {
-        placements.ofNode(PlacementWish.DRAIN_NODE, nodeId, NO_NODE);
+        execute(router.request().changePlacement(PlacementWish.DRAIN_NODE, NO_GROUP, nodeId, NO_NODE));
     }
 
     /** Ends a drain; what has moved stays where it is until the plan moves it. */
     public void cancelDrain(int nodeId) {
-        placements.ofNode(PlacementWish.CANCEL_DRAIN, nodeId, NO_NODE);
+        execute(router.request().changePlacement(PlacementWish.CANCEL_DRAIN, NO_GROUP, nodeId, NO_NODE));
     }
 
     /**
@@ -95,6 +94,10 @@ public final class ClusterAdmin {
      * @param with node that takes them, which must have joined
      */
     public void replace(int down, int with) {
-        placements.ofNode(PlacementWish.REPLACE_NODE, down, with);
+        execute(router.request().changePlacement(PlacementWish.REPLACE_NODE, NO_GROUP, down, with));
+    }
+
+    private void execute(ClientRequest request) {
+        GrapeClient.await(router.call(request, ReplyDecoder::write));
     }
 }

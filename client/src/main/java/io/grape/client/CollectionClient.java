@@ -1,16 +1,6 @@
 package io.grape.client;
 
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.CountReplyDecoder;
-import io.grape.codecs.sbe.GetReplyDecoder;
-import io.grape.codecs.sbe.Metric;
-import io.grape.codecs.sbe.SearchBatchReplyDecoder;
-import io.grape.codecs.sbe.WriteReplyDecoder;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -26,20 +16,14 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class CollectionClient {
-    private static final int METADATA = 0;
-
     private final GrapeClient client;
-    private final ClientCore core;
-    private final GroupCalls calls;
+    private final RequestRouter router;
     private final CollectionInfo collection;
-    private final long timeoutNs;
 
-    CollectionClient(GrapeClient client, ClientCore core, GroupCalls calls, CollectionInfo collection, long timeoutNs) {
+    CollectionClient(GrapeClient client, RequestRouter router, CollectionInfo collection) {
         this.client = client;
-        this.core = core;
-        this.calls = calls;
+        this.router = router;
         this.collection = Objects.requireNonNull(collection, "collection");
-        this.timeoutNs = timeoutNs;
     }
 
     /** Returns the collection that is meant. */
@@ -60,18 +44,7 @@ public final class CollectionClient {
 
     /** As {@link #count}, without waiting. */
     public CompletableFuture<CountResult> countAsync(Consistency consistency) {
-        return ask(
-                consistency,
-                new EachGroup.Question<>(
-                        CountReplyDecoder.TEMPLATE_ID,
-                        (buffer, groupId) -> new CollectionRequests()
-                                .count(buffer, collection.id(), consistency, consistency.minPosition(groupId)),
-                        CollectionReplies::count,
-                        (one, other) -> {
-                            List<Position> positions = new ArrayList<>(one.positions());
-                            positions.addAll(other.positions());
-                            return new CountResult(one.points() + other.points(), positions);
-                        }));
+        return router.call(router.request().count(collection).at(consistency), ReplyDecoder::count);
     }
 
     /**
@@ -94,9 +67,7 @@ public final class CollectionClient {
     /** As {@link #scrollPage}, without waiting. */
     public CompletableFuture<ScrollPage> scrollPageAsync(
             ScrollCursor cursor, int limit, boolean withVectors, Consistency consistency) {
-        RequestChecks.count(limit, core.maxBatchPoints());
-        return new ScrollCall(core, collection, new ScrollCall.Page(limit, withVectors, consistency), cursor, timeoutNs)
-                .begin();
+        return new ScrollCall(router, collection, cursor).send(limit, withVectors, consistency);
     }
 
     /**
@@ -184,50 +155,8 @@ public final class CollectionClient {
     /** As {@link #searchBatch}, as the options say, without waiting. */
     public CompletableFuture<List<SearchResult>> searchBatchAsync(
             float[][] queries, int k, SearchOptions options, Consistency consistency) {
-        RequestChecks.count(queries.length, core.maxBatchPoints());
-        RequestChecks.options(options);
-        for (float[] query : queries) {
-            RequestChecks.dimension("The query", query.length, collection);
-        }
-        float[][] copied = Arrays.stream(queries).map(float[]::clone).toArray(float[][]::new);
-        boolean ascending = collection.metric() == Metric.EUCLIDEAN;
-        return ask(
-                consistency,
-                new EachGroup.Question<>(
-                        SearchBatchReplyDecoder.TEMPLATE_ID,
-                        (buffer, groupId) -> new CollectionRequests()
-                                .searchBatch(
-                                        buffer,
-                                        collection,
-                                        copied,
-                                        k,
-                                        options,
-                                        consistency,
-                                        consistency.minPosition(groupId)),
-                        CollectionReplies::searchBatch,
-                        (one, other) -> {
-                            List<SearchResult> merged = new ArrayList<>(one.size());
-                            for (int i = 0; i < one.size(); i++) {
-                                merged.add(merge(one.get(i), other.get(i), k, ascending));
-                            }
-                            return merged;
-                        }));
-    }
-
-    private static SearchResult merge(SearchResult one, SearchResult other, int k, boolean ascending) {
-        List<SearchHit> hits = new ArrayList<>(one.hits());
-        hits.addAll(other.hits());
-        Comparator<SearchHit> byScore = Comparator.comparingDouble(SearchHit::score);
-        hits.sort(ascending ? byScore : byScore.reversed());
-        List<Position> positions = new ArrayList<>(one.positions());
-        positions.addAll(other.positions());
-        return new SearchResult(
-                hits.subList(0, Math.min(k, hits.size())),
-                other.position(),
-                one.scanned() + other.scanned(),
-                positions,
-                one.exact() && other.exact(),
-                Math.max(one.ef(), other.ef()));
+        ClientRequest request = router.request().searchBatch(collection, queries, k, options);
+        return router.call(request.at(consistency), ReplyDecoder::searchBatch);
     }
 
     /**
@@ -243,11 +172,8 @@ public final class CollectionClient {
 
     /** As {@link #get}, without waiting. */
     public CompletableFuture<GetResult> getAsync(PointIds ids, boolean withVectors, Consistency consistency) {
-        RequestChecks.ids(ids.least());
-        FutureReply<GetResult> reply = new FutureReply<>(GetReplyDecoder.TEMPLATE_ID, ReplyDecoder::get);
-        int target = CallbackClient.target(consistency);
-        calls.get(target, collection, ids.most(), ids.least(), withVectors, consistency, reply);
-        return reply;
+        ClientRequest request = router.request().get(collection, ids.most(), ids.least(), withVectors);
+        return router.call(request.at(consistency), ReplyDecoder::get);
     }
 
     /** Removes points by ids of any kind; an absent one is not an error. */
@@ -258,11 +184,7 @@ public final class CollectionClient {
 
     /** As {@link #delete}, without waiting. */
     public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {
-        RequestChecks.ids(ids.least());
-        RequestChecks.count(ids.size(), core.maxBatchPoints());
-        FutureReply<WriteResult> reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
-        calls.delete(collection, ids.most(), ids.least(), null, reply);
-        return reply;
+        return router.call(router.request().delete(collection, ids.most(), ids.least(), null), ReplyDecoder::write);
     }
 
     /**
@@ -275,23 +197,7 @@ public final class CollectionClient {
      */
     public CollectionInfo rename(String name) {
         client.checkNotPolling();
-        Objects.requireNonNull(name, "name");
-        RequestSlot slot = core.acquire(timeoutNs);
-        int length = new CollectionRequests().rename(slot.buffer(), collection.id(), name);
-        FutureReply<WriteResult> reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
-        core.submit(slot, length, true, RequestSlot.LEADER, METADATA, reply, timeoutNs);
-        GrapeClient.await(reply);
+        GrapeClient.await(router.call(router.request().renameCollection(collection, name), ReplyDecoder::write));
         return client.collection(name);
-    }
-
-    private <T> CompletableFuture<T> ask(Consistency consistency, EachGroup.Question<T> question) {
-        return new EachGroup<>(core, question, CallbackClient.target(consistency), timeoutNs).begin();
-    }
-
-    /** Returns what a consistency asks of one group. */
-    static Consistency inGroup(Consistency consistency, int groupId) {
-        return consistency.kind() == Consistency.Kind.AT_LEAST_POSITION
-                ? new Consistency(consistency.kind(), consistency.minPosition(groupId))
-                : consistency;
     }
 }

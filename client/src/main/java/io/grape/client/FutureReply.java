@@ -6,7 +6,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -27,33 +26,11 @@ final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler 
 
     private final int templateId;
     private final Decoder<T> decoder;
-    private final BooleanSupplier withdrawn;
     private final List<Position> positions = new ArrayList<>(0);
 
     FutureReply(int templateId, Decoder<T> decoder) {
-        this(templateId, decoder, () -> false);
-    }
-
-    /** As the other, for a part of something that may be cancelled as a whole. */
-    FutureReply(int templateId, Decoder<T> decoder, BooleanSupplier withdrawn) {
         this.templateId = templateId;
         this.decoder = decoder;
-        this.withdrawn = withdrawn;
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return super.isCancelled() || withdrawn.getAsBoolean();
-    }
-
-    /** Returns a future made of others, whose cancelling cancels them too. */
-    static <T> CompletableFuture<T> withParts(CompletableFuture<T> whole, List<? extends CompletableFuture<?>> parts) {
-        CompletableFuture<T> _ = whole.whenComplete((value, failure) -> {
-            if (whole.isCancelled()) {
-                parts.forEach(part -> part.cancel(false));
-            }
-        });
-        return whole;
     }
 
     @Override

@@ -5,20 +5,17 @@ import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.Metric;
-import io.grape.codecs.sbe.SearchReplyDecoder;
-import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.shards.ShardTable;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A connection to a Grape cluster.
@@ -33,22 +30,19 @@ import org.jspecify.annotations.Nullable;
  * outcome is unknown. Errors are {@link GrapeException}; {@link RetryAdvice#of} says what to do about a code.
  */
 public final class GrapeClient implements AutoCloseable {
+    private static final long CATALOG_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final ClientCore core;
     private final long clientId;
     private final long requestTimeoutNs;
-    private final RequestEncoder[] encoders;
-    private final GroupCalls calls;
-    private final Collections collections;
+    private final RequestRouter router;
 
     private GrapeClient(ClientCore core, long clientId, ClientConfig config) {
         this.core = core;
         this.clientId = clientId;
         this.requestTimeoutNs = config.requestTimeout().toNanos();
-        this.encoders = new RequestEncoder[config.maxInFlight()];
-        Arrays.setAll(encoders, slot -> new RequestEncoder());
-        this.calls = new GroupCalls(core, encoders, true, requestTimeoutNs);
-        core.redivider(new Redivision(core, encoders));
-        this.collections = new Collections(core, encoders, calls, requestTimeoutNs);
+        this.router = new RequestRouter(core, true, requestTimeoutNs);
+        core.redivider(router::resplit);
     }
 
     /**
@@ -83,19 +77,38 @@ public final class GrapeClient implements AutoCloseable {
         checkNotPolling();
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(metric, "metric");
-        collections.create(name, dimension, metric);
+        long deadlineNs = System.nanoTime() + requestTimeoutNs;
+        ClientRequest request = router.request().createCollection(name, dimension, metric);
+        int id = await(router.call(request, ReplyDecoder::write)).changed();
+        // The data groups receive the catalog asynchronously. Wait for them, so that the next write succeeds.
+        for (int group : groupIds()) {
+            while (!hasCollection(group, id)) {
+                if (System.nanoTime() - deadlineNs >= 0) {
+                    throw new GrapeException(
+                            ErrorCode.TIMED_OUT,
+                            "Collection '" + name + "' was created, but did not reach group " + group
+                                    + " before the deadline. Create it again to keep waiting.");
+                }
+                LockSupport.parkNanos(CATALOG_POLL_INTERVAL_NS);
+            }
+        }
         return collection(name);
+    }
+
+    private boolean hasCollection(int group, int id) {
+        ClientRequest request = router.request().listCollections().toGroup(group);
+        return await(router.call(request, ReplyDecoder::collections)).stream().anyMatch(each -> each.id() == id);
     }
 
     /** Removes a collection and its points; UNKNOWN_COLLECTION if there is none of that name. */
     public void dropCollection(String name) {
-        collections.drop(collection(name).id());
+        await(router.call(router.request().dropCollection(collection(name)), ReplyDecoder::write));
     }
 
     /** Returns all collections, as new as every acknowledged write. */
     public List<CollectionInfo> listCollections() {
         checkNotPolling();
-        return await(listCollectionsAt(RequestSlot.LEADER, Consistency.LINEARIZABLE));
+        return await(router.call(router.request().listCollections(), ReplyDecoder::collections));
     }
 
     /** Returns one collection; UNKNOWN_COLLECTION if there is none of that name. */
@@ -133,14 +146,11 @@ public final class GrapeClient implements AutoCloseable {
      * @return completes with the committed outcome
      */
     public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, PointBatch batch) {
-        FutureReply<WriteResult> reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
-        submitUpsert(collection, batch, reply);
-        return reply;
+        return router.call(router.request().upsert(collection, batch), ReplyDecoder::write);
     }
 
     void submitUpsert(CollectionInfo collection, PointBatch batch, ReplyHandler reply) {
-        RequestChecks.batch(collection, batch, core.maxBatchPoints(), core.maxMessageLength());
-        calls.upsert(collection, batch, reply);
+        router.send(router.request().upsert(collection, batch), reply);
     }
 
     /**
@@ -163,9 +173,7 @@ public final class GrapeClient implements AutoCloseable {
      * @return completes with the committed outcome
      */
     public CompletableFuture<WriteResult> deleteAsync(CollectionInfo collection, long... ids) {
-        RequestChecks.ids(ids);
-        RequestChecks.count(ids.length, core.maxBatchPoints());
-        return submitDelete(collection, ids, null);
+        return router.call(router.request().delete(collection, null, ids, null), ReplyDecoder::write);
     }
 
     /**
@@ -179,15 +187,7 @@ public final class GrapeClient implements AutoCloseable {
     public CompletableFuture<WriteResult> deleteIfAsync(
             CollectionInfo collection, long[] ids, long[] expectedVersions) {
         RequestChecks.expectedVersions(ids, expectedVersions);
-        RequestChecks.count(ids.length, core.maxBatchPoints());
-        return submitDelete(collection, ids, expectedVersions);
-    }
-
-    private CompletableFuture<WriteResult> submitDelete(
-            CollectionInfo collection, long[] ids, long @Nullable [] expectedVersions) {
-        FutureReply<WriteResult> reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
-        calls.delete(collection, null, ids, expectedVersions, reply);
-        return reply;
+        return router.call(router.request().delete(collection, null, ids, expectedVersions), ReplyDecoder::write);
     }
 
     /** As {@link #deleteIfAsync}, and waits. */
@@ -224,7 +224,8 @@ public final class GrapeClient implements AutoCloseable {
      */
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
-        return searchAt(CallbackClient.target(consistency), collection, query, k, consistency, options);
+        ClientRequest request = router.request().search(collection, query, k, options);
+        return router.call(request.at(consistency), ReplyDecoder::search);
     }
 
     /**
@@ -252,7 +253,8 @@ public final class GrapeClient implements AutoCloseable {
      */
     public CompletableFuture<GetResult> getAsync(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        return getAt(CallbackClient.target(consistency), collection, ids, withVectors, consistency);
+        ClientRequest request = router.request().get(collection, null, ids, withVectors);
+        return router.call(request.at(consistency), ReplyDecoder::get);
     }
 
     /**
@@ -261,7 +263,7 @@ public final class GrapeClient implements AutoCloseable {
      * @param collection which
      */
     public CollectionClient on(CollectionInfo collection) {
-        return new CollectionClient(this, core, calls, collection, requestTimeoutNs);
+        return new CollectionClient(this, router, collection);
     }
 
     /**
@@ -270,13 +272,14 @@ public final class GrapeClient implements AutoCloseable {
      * @param from first entry wanted: one more than the index of a position that was read, or index 1
      */
     public ChangeFeed changes(Position from) {
-        return new ChangeFeed(this, core, from, requestTimeoutNs);
+        return new ChangeFeed(this, router, from);
     }
 
     /** Returns what the node that this client is connected to knows of group 0 and of itself. */
     public NodeStatus status() {
         checkNotPolling();
-        return await(statusAt(RequestSlot.ANY_NODE, 0));
+        ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);
+        return await(router.call(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::status));
     }
 
     /**
@@ -286,7 +289,7 @@ public final class GrapeClient implements AutoCloseable {
      * @return reads answered by this node only
      */
     public NodeClient node(int nodeId) {
-        return new NodeClient(this, nodeId);
+        return new NodeClient(this, router, nodeId);
     }
 
     /**
@@ -296,7 +299,7 @@ public final class GrapeClient implements AutoCloseable {
      * @return a view with a deadline of its own
      */
     public CallbackClient callbacks(Duration timeout) {
-        return new CallbackClient(core, encoders, timeout.toNanos());
+        return new CallbackClient(core, timeout.toNanos());
     }
 
     /** Returns the ids of the cluster's nodes as they were last told, ascending. */
@@ -341,62 +344,30 @@ public final class GrapeClient implements AutoCloseable {
         return core.inFlight();
     }
 
-    CompletableFuture<NodeStatus> statusAt(int target, int groupId) {
-        return collections.status(groupId, target);
-    }
-
-    CompletableFuture<List<CollectionInfo>> listCollectionsAt(int target, Consistency consistency) {
-        return collections.list(target, consistency);
-    }
-
     /** Returns what changes the cluster itself. */
     public ClusterAdmin admin() {
-        return new ClusterAdmin(collections, new PlacementCalls(core, requestTimeoutNs));
+        return new ClusterAdmin(router);
     }
 
     /** Returns the group that owns a point by the newest table. */
     int groupOf(CollectionInfo collection, long id) {
-        ShardTable table = calls.table();
+        ShardTable table = router.table();
         return table.groupOf(table.shardOf(collection.id(), 0, id));
     }
 
     /** Returns what an operator does with shards. */
     public ShardAdmin shards() {
-        return new ShardAdmin(this, collections, calls);
+        return new ShardAdmin(this, router);
     }
 
     /** Returns writes whose sequences the program chooses, for exactly once over its restarts. */
     public SequencedWrites sequenced() {
-        return new SequencedWrites(core, calls);
+        return new SequencedWrites(router);
     }
 
     /** Returns the ids of the groups that hold points, ascending. */
     public List<Integer> groupIds() {
-        return Arrays.stream(calls.dataGroups()).boxed().toList();
-    }
-
-    CompletableFuture<SearchResult> searchAt(
-            int target,
-            CollectionInfo collection,
-            float[] query,
-            int k,
-            Consistency consistency,
-            SearchOptions options) {
-        RequestChecks.dimension("The query", query.length, collection);
-        RequestChecks.options(options);
-        Objects.requireNonNull(consistency, "consistency");
-        FutureReply<SearchResult> reply = new FutureReply<>(SearchReplyDecoder.TEMPLATE_ID, ReplyDecoder::search);
-        calls.search(target, collection, query, k, consistency, options, reply);
-        return reply;
-    }
-
-    CompletableFuture<GetResult> getAt(
-            int target, CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        RequestChecks.ids(ids);
-        Objects.requireNonNull(consistency, "consistency");
-        FutureReply<GetResult> reply = new FutureReply<>(GetReplyDecoder.TEMPLATE_ID, ReplyDecoder::get);
-        calls.get(target, collection, null, ids, withVectors, consistency, reply);
-        return reply;
+        return RequestRouter.dataGroups(router.table()).boxed().toList();
     }
 
     /** Returns the longest request that the nodes accept, bytes. */

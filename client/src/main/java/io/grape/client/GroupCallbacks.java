@@ -1,11 +1,7 @@
 package io.grape.client;
 
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.RequestSlot;
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CountReplyDecoder;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.platform.HotPath;
@@ -22,34 +18,24 @@ import org.jspecify.annotations.Nullable;
  * and does nothing, when all places for requests in flight are taken. Obtained from {@link CallbackClient#group}; made once and kept.
  */
 public final class GroupCallbacks {
-    private static final int METADATA = 0;
-    private static final Consistency AT_PLACE = new Consistency(Consistency.Kind.AT_LEAST_POSITION, 0);
-
-    private final ClientCore core;
-    private final CollectionRequests[] encoders;
+    private final RequestRouter router;
     private final CollectionInfo collection;
     private final int groupId;
-    private final long timeoutNs;
     private final Pool<CountCursor> counts;
     private final Pool<PointCursor> pages;
     private final Pool<BatchHitCursor> batches;
     private final Pool<ChangeCursor> feeds;
 
-    GroupCallbacks(ClientCore core, CollectionInfo collection, int groupId, long timeoutNs) {
-        this.core = core;
+    GroupCallbacks(RequestRouter router, CollectionInfo collection, int groupId, int maxInFlight) {
+        this.router = router;
         this.collection = Objects.requireNonNull(collection, "collection");
         this.groupId = groupId;
-        this.timeoutNs = timeoutNs;
-        this.encoders = new CollectionRequests[core.maxInFlight()];
-        for (int i = 0; i < encoders.length; i++) {
-            encoders[i] = new CollectionRequests();
-        }
-        this.counts = new Pool<>(encoders.length, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
-        this.pages = new Pool<>(encoders.length, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
+        this.counts = new Pool<>(maxInFlight, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
+        this.pages = new Pool<>(maxInFlight, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
         this.batches = new Pool<>(
-                encoders.length, SearchBatchReplyDecoder.TEMPLATE_ID, BatchHitCursor::new, BatchHitCursor::wrap);
+                maxInFlight, SearchBatchReplyDecoder.TEMPLATE_ID, BatchHitCursor::new, BatchHitCursor::wrap);
         this.feeds =
-                new Pool<>(encoders.length, ChangesReplyDecoder.TEMPLATE_ID, ChangeCursor::new, ChangeCursor::wrap);
+                new Pool<>(maxInFlight, ChangesReplyDecoder.TEMPLATE_ID, ChangeCursor::new, ChangeCursor::wrap);
     }
 
     /** Replies of one kind that are free. */
@@ -80,16 +66,7 @@ public final class GroupCallbacks {
     /** Counts the live points of the group. */
     @HotPath
     public boolean count(Consistency consistency, ReplyCallback<CountCursor> callback) {
-        Objects.requireNonNull(callback, "callback");
-        Objects.requireNonNull(consistency, "consistency");
-        RequestSlot slot = core.tryAcquire();
-        if (slot == null) {
-            return false;
-        }
-        int length = encoders[slot.index()].count(
-                slot.buffer(), collection.id(), consistency, consistency.minPosition(groupId));
-        core.submit(slot, length, false, target(consistency), groupId, counts.take(callback), timeoutNs);
-        return true;
+        return send(router.request().count(collection).at(consistency), counts, callback);
     }
 
     /**
@@ -104,21 +81,12 @@ public final class GroupCallbacks {
     @HotPath
     public boolean scroll(
             ScrollPlace place, int limit, boolean withVectors, Consistency consistency, ScrollCallback callback) {
-        RequestChecks.count(limit, core.maxBatchPoints());
-        Objects.requireNonNull(consistency, "consistency");
+        ClientRequest request = router.request()
+                .scroll(collection, limit, withVectors, place.moment(), place.afterMost(), place.afterLeast())
+                .at(consistency);
         callback.place = place;
-        RequestSlot slot = core.tryAcquire();
-        if (slot == null) {
-            return false;
-        }
-        // The following pages are of the first one's moment, which another replica reaches by its index.
-        Consistency asked = place.isStart() ? consistency : AT_PLACE;
-        long minPosition = place.isStart() ? consistency.minPosition(groupId) : place.index();
-        CollectionRequests encoder = encoders[slot.index()];
-        encoder.scroll(slot.buffer(), collection.id(), place.isStart(), limit, withVectors, asked, minPosition);
-        int length = encoder.scrollFrom(place.moment(), place.afterMost(), place.afterLeast());
-        core.submit(slot, length, false, target(asked), groupId, pages.take(callback), timeoutNs);
-        return true;
+        // Later pages read the first page's snapshot, which any replica has once it has applied that page's index.
+        return send(place.isStart() ? request : request.atLeast(place.index()), pages, callback);
     }
 
     /** Hears a page of a scroll; to be extended by the caller. */
@@ -154,31 +122,8 @@ public final class GroupCallbacks {
             SearchOptions options,
             Consistency consistency,
             ReplyCallback<BatchHitCursor> callback) {
-        Objects.requireNonNull(callback, "callback");
-        Objects.requireNonNull(consistency, "consistency");
-        RequestChecks.count(queries.length, core.maxBatchPoints());
-        RequestChecks.options(options);
-        for (int i = 0; i < queries.length; i++) {
-            RequestChecks.dimension("The query", queries[i].length, collection);
-        }
-        RequestSlot slot = core.tryAcquire();
-        if (slot == null) {
-            return false;
-        }
-        int length = encoders[slot.index()].searchBatch(
-                slot.buffer(), collection, queries, k, options, consistency, consistency.minPosition(groupId));
-        if (length > core.maxMessageLength()) {
-            core.abandon(slot);
-            throw tooLong(length);
-        }
-        core.submit(slot, length, false, target(consistency), groupId, batches.take(callback), timeoutNs);
-        return true;
-    }
-
-    private GrapeException tooLong(int length) {
-        return new GrapeException(
-                ErrorCode.MESSAGE_TOO_LARGE,
-                "The request takes " + length + " bytes and the nodes accept " + core.maxMessageLength() + ".");
+        ClientRequest request = router.request().searchBatch(collection, queries, k, options);
+        return send(request.at(consistency), batches, callback);
     }
 
     /**
@@ -188,14 +133,7 @@ public final class GroupCallbacks {
      */
     @HotPath
     public boolean changes(long fromIndex, ReplyCallback<ChangeCursor> callback) {
-        Objects.requireNonNull(callback, "callback");
-        RequestSlot slot = core.tryAcquire();
-        if (slot == null) {
-            return false;
-        }
-        int length = encoders[slot.index()].changes(slot.buffer(), groupId, fromIndex, ChangeFeed.PAGE_BYTES);
-        core.submit(slot, length, false, RequestSlot.ANY_NODE, groupId, feeds.take(callback), timeoutNs);
-        return true;
+        return send(router.request().readChanges(groupId, fromIndex), feeds, callback);
     }
 
     /**
@@ -205,19 +143,17 @@ public final class GroupCallbacks {
      */
     public boolean rename(String name, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        Objects.requireNonNull(name, "name");
-        RequestSlot slot = core.tryAcquire();
-        if (slot == null) {
-            return false;
-        }
-        int length = encoders[slot.index()].rename(slot.buffer(), collection.id(), name);
         CallbackReply reply = new CallbackReply(new ManyToManyConcurrentArrayQueue<>(2)).forWrite(callback);
-        core.submit(slot, length, true, RequestSlot.LEADER, METADATA, reply, timeoutNs);
-        return true;
+        return router.send(router.request().renameCollection(collection, name), reply);
     }
 
     @HotPath
-    private static int target(Consistency consistency) {
-        return CallbackClient.target(consistency);
+    private <C> boolean send(ClientRequest request, Pool<C> pool, ReplyCallback<C> callback) {
+        CursorReply<C> reply = pool.take(Objects.requireNonNull(callback, "callback"));
+        boolean isSent = router.send(request.toGroup(groupId), reply);
+        if (!isSent) {
+            reply.giveBack();
+        }
+        return isSent;
     }
 }

@@ -11,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class NodeClient {
     private final GrapeClient client;
+    private final RequestRouter router;
     private final int nodeId;
 
-    NodeClient(GrapeClient client, int nodeId) {
+    NodeClient(GrapeClient client, RequestRouter router, int nodeId) {
         this.client = client;
+        this.router = router;
         this.nodeId = nodeId;
     }
 
@@ -31,18 +33,19 @@ public final class NodeClient {
 
     /** Returns what the node knows of group 0 and of itself, without waiting. */
     public CompletableFuture<NodeStatus> statusAsync() {
-        return client.statusAt(nodeId, 0);
+        return statusAsync(RequestRouter.METADATA_GROUP);
     }
 
     /** Returns what the node knows of one of its groups, without waiting. */
     public CompletableFuture<NodeStatus> statusAsync(int groupId) {
-        return client.statusAt(nodeId, groupId);
+        return router.call(router.request().status(groupId).toNode(nodeId), ReplyDecoder::status);
     }
 
     /** Returns the collections that the node has applied. */
     public List<CollectionInfo> listCollections() {
         client.checkNotPolling();
-        return GrapeClient.await(client.listCollectionsAt(nodeId, Consistency.LOCAL));
+        ClientRequest request = router.request().listCollections().at(Consistency.LOCAL);
+        return GrapeClient.await(router.call(request.toNode(nodeId), ReplyDecoder::collections));
     }
 
     /**
@@ -69,7 +72,8 @@ public final class NodeClient {
      */
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency) {
-        return client.searchAt(nodeId, collection, query, k, consistency, SearchOptions.DEFAULT);
+        ClientRequest request = router.request().search(collection, query, k, SearchOptions.DEFAULT);
+        return router.call(request.at(consistency).toNode(nodeId), ReplyDecoder::search);
     }
 
     /**
@@ -96,6 +100,7 @@ public final class NodeClient {
      */
     public CompletableFuture<GetResult> getAsync(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        return client.getAt(nodeId, collection, ids, withVectors, consistency);
+        ClientRequest request = router.request().get(collection, null, ids, withVectors);
+        return router.call(request.at(consistency).toNode(nodeId), ReplyDecoder::get);
     }
 }

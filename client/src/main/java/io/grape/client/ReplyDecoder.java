@@ -2,14 +2,20 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.CountReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.PlacementReplyDecoder;
 import io.grape.codecs.sbe.RebalanceReplyDecoder;
+import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /** Turns checked reply frames into results; stateless. Offsets are those of the message header. */
@@ -125,5 +131,98 @@ final class ReplyDecoder {
                 reply.syncPolicy(),
                 reply.dataDirectory(),
                 reply.version());
+    }
+
+    static CountResult count(DirectBuffer buffer, int offset, List<Position> positions) {
+        CountReplyDecoder reply =
+                new CountReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        return new CountResult(reply.points(), byGroup(positions));
+    }
+
+    static List<SearchResult> searchBatch(DirectBuffer buffer, int offset, List<Position> positions) {
+        SearchBatchReplyDecoder reply =
+                new SearchBatchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        List<Position> sorted = byGroup(positions);
+        SearchBatchReplyDecoder.QueriesDecoder queries = reply.queries();
+        int[] counts = new int[queries.count()];
+        long[] scanned = new long[counts.length];
+        boolean[] exact = new boolean[counts.length];
+        int[] ef = new int[counts.length];
+        for (int i = 0; i < counts.length; i++) {
+            queries.next();
+            counts[i] = queries.hitCount();
+            scanned[i] = queries.scanned();
+            exact[i] = queries.exact() == 1;
+            ef[i] = queries.ef();
+        }
+        SearchBatchReplyDecoder.HitsDecoder hits = reply.hits();
+        List<SearchResult> results = new ArrayList<>(counts.length);
+        for (int i = 0; i < counts.length; i++) {
+            List<SearchHit> list = new ArrayList<>(Math.clamp(counts[i], 0, hits.count()));
+            for (int hit = 0; hit < counts[i]; hit++) {
+                hits.next();
+                list.add(new SearchHit(hits.id().most(), hits.id().least(), hits.score(), hits.version()));
+            }
+            results.add(new SearchResult(list, sorted.getLast(), scanned[i], sorted, exact[i], ef[i]));
+        }
+        return results;
+    }
+
+    private static List<Position> byGroup(List<Position> positions) {
+        return positions.stream().sorted(Comparator.comparingInt(Position::groupId)).toList();
+    }
+
+    static ReplicaPlacement placement(DirectBuffer buffer, int offset, List<Position> positions) {
+        PlacementReplyDecoder reply =
+                new PlacementReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        List<ReplicaPlacement.Node> nodes = new ArrayList<>();
+        for (PlacementReplyDecoder.NodesDecoder node : reply.nodes()) {
+            nodes.add(new ReplicaPlacement.Node(node.nodeId(), node.isDraining() == BooleanType.TRUE));
+        }
+        Map<Integer, List<ReplicaPlacement.Replica>> replicas = new HashMap<>();
+        List<ReplicaPlacement.Group> bare = new ArrayList<>();
+        for (PlacementReplyDecoder.GroupsDecoder group : reply.groups()) {
+            replicas.put(group.groupId(), new ArrayList<>());
+            bare.add(new ReplicaPlacement.Group(
+                    group.groupId(),
+                    group.home(),
+                    phase(group.phase()),
+                    group.isPinned() == BooleanType.TRUE,
+                    group.shards(),
+                    group.configurationIndex(),
+                    List.of()));
+        }
+        for (PlacementReplyDecoder.ReplicasDecoder replica : reply.replicas()) {
+            replicas.computeIfAbsent(replica.groupId(), unnamed -> new ArrayList<>())
+                    .add(new ReplicaPlacement.Replica(replica.nodeId(), replica.role()));
+        }
+        return new ReplicaPlacement(
+                nodes,
+                replicas.getOrDefault(RequestRouter.METADATA_GROUP, List.of()),
+                bare.stream()
+                        .map(group -> with(group, replicas.getOrDefault(group.groupId(), List.of())))
+                        .toList());
+    }
+
+    private static ReplicaPlacement.Group with(ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
+        return new ReplicaPlacement.Group(
+                group.groupId(),
+                group.home(),
+                group.phase(),
+                group.isPinned(),
+                group.shards(),
+                group.configurationIndex(),
+                replicas);
+    }
+
+    private static ReplicaPlacement.Phase phase(short code) {
+        return switch (code) {
+            case 0 -> ReplicaPlacement.Phase.FORMING;
+            case 1 -> ReplicaPlacement.Phase.SERVING;
+            case 2 -> ReplicaPlacement.Phase.RETIRING;
+            case 3 -> ReplicaPlacement.Phase.PARKED;
+            case 4 -> ReplicaPlacement.Phase.LOST;
+            default -> ReplicaPlacement.Phase.UNKNOWN;
+        };
     }
 }

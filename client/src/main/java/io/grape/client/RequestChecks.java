@@ -71,4 +71,12 @@ final class RequestChecks {
             throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, version + " is no version of a point.");
         }
     }
+
+    static void messageLength(int length, int maxMessageLength) {
+        if (length > maxMessageLength) {
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "The request is " + length + " bytes long, but the maximum is " + maxMessageLength + ".");
+        }
+    }
 }

@@ -1,8 +1,6 @@
 package io.grape.client;
 
-import io.grape.client.session.ClientCore;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.shards.ShardTable;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,17 +14,15 @@ import java.util.concurrent.CompletableFuture;
  * way must not write in another way. Obtained from {@link GrapeClient#sequenced}. One thread.
  */
 public final class SequencedWrites {
-    private final ClientCore core;
-    private final GroupCalls calls;
+    private final RequestRouter router;
 
-    SequencedWrites(ClientCore core, GroupCalls calls) {
-        this.core = core;
-        this.calls = calls;
+    SequencedWrites(RequestRouter router) {
+        this.router = router;
     }
 
     /** Returns the newest shard table that this client holds: whose group each point is. */
     public ShardTable table() {
-        return calls.table();
+        return router.table();
     }
 
     /**
@@ -40,10 +36,7 @@ public final class SequencedWrites {
      * @throws GrapeException what no node would accept; NOT_OWNER, before anything is sent
      */
     public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, PointBatch batch, long sequence) {
-        RequestChecks.batch(collection, batch, core.maxBatchPoints(), core.maxMessageLength());
-        FutureReply<WriteResult> reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
-        calls.upsertOne(collection, batch, sequence, reply);
-        return reply;
+        return router.callSequenced(router.request().upsert(collection, batch), sequence);
     }
 
     /**
@@ -52,10 +45,6 @@ public final class SequencedWrites {
      * @param ids numeric ids of points of one group
      */
     public CompletableFuture<WriteResult> deleteAsync(CollectionInfo collection, long[] ids, long sequence) {
-        RequestChecks.ids(ids);
-        RequestChecks.count(ids.length, core.maxBatchPoints());
-        FutureReply<WriteResult> reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
-        calls.deleteOne(collection, ids, sequence, reply);
-        return reply;
+        return router.callSequenced(router.request().delete(collection, null, ids, null), sequence);
     }
 }

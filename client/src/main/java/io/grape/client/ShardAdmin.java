@@ -8,18 +8,16 @@ public final class ShardAdmin {
     private static final int NO_GROUP = -1;
 
     private final GrapeClient client;
-    private final Collections requests;
-    private final GroupCalls calls;
+    private final RequestRouter router;
 
-    ShardAdmin(GrapeClient client, Collections requests, GroupCalls calls) {
+    ShardAdmin(GrapeClient client, RequestRouter router) {
         this.client = client;
-        this.requests = requests;
-        this.calls = calls;
+        this.router = router;
     }
 
     /** Returns the newest shard table that this client holds. It learns of a newer one within a moment. */
     public ShardTable table() {
-        return calls.table();
+        return router.table();
     }
 
     /**
@@ -32,13 +30,13 @@ public final class ShardAdmin {
      */
     public void move(int shard, int groupId) {
         client.checkNotPolling();
-        GrapeClient.await(requests.moveShard(shard, groupId));
+        GrapeClient.await(router.call(router.request().moveShard(shard, groupId), ReplyDecoder::write));
     }
 
     /** Gives up the migration of a shard; without effect once it is committed. */
     public void giveUp(int shard) {
         client.checkNotPolling();
-        GrapeClient.await(requests.moveShard(shard, NO_GROUP));
+        GrapeClient.await(router.call(router.request().moveShard(shard, NO_GROUP), ReplyDecoder::write));
     }
 
     /** Returns what a rebalancing would move now, and why; moves nothing. */
@@ -71,6 +69,6 @@ public final class ShardAdmin {
 
     private Rebalance ask(RebalanceWish wish) {
         client.checkNotPolling();
-        return GrapeClient.await(requests.rebalance(wish));
+        return GrapeClient.await(router.call(router.request().rebalance(wish), ReplyDecoder::rebalance));
     }
 }

@@ -8,7 +8,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.ReadChangesDecoder;
-import io.grape.shards.table.FirstTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,23 +19,23 @@ import org.junit.jupiter.api.Test;
 class ChangeFeedScenario extends ClientFixture {
     /** The five kinds of writes as a log holds them. */
     static List<byte[]> writes() {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        RequestEncoder encoder = new RequestEncoder();
+        ClientRequest request = new ClientRequest();
         List<byte[]> frames = new ArrayList<>();
         PointBatch batch = new PointBatch(2)
                 .add(1, new float[] {1, 2}, new byte[] {7, 8})
                 .add(new UUID(3, 4), new float[] {5, 6}, null)
                 .add(5, new float[] {7, 8}, new byte[] {9});
-        frames.add(cut(buffer, encoder.create(buffer, "words", 2, Metric.COSINE)));
-        int group = batch.route(FirstTable.of(16, 1, List.of(1)), 7);
-        frames.add(cut(buffer, encoder.upsert(buffer, 7, 1, batch, group)));
-        frames.add(cut(buffer, encoder.delete(buffer, 7, 1, null, new long[] {1, 9}, null)));
-        frames.add(cut(buffer, new CollectionRequests().rename(buffer, 7, "names")));
-        frames.add(cut(buffer, encoder.drop(buffer, 7)));
+        frames.add(encode(request.createCollection("words", 2, Metric.COSINE)));
+        frames.add(encode(request.upsert(WORDS, batch)));
+        frames.add(encode(request.delete(WORDS, null, new long[] {1, 9}, null)));
+        frames.add(encode(request.renameCollection(WORDS, "names")));
+        frames.add(encode(request.dropCollection(WORDS)));
         return frames;
     }
 
-    private static byte[] cut(ExpandableArrayBuffer buffer, int length) {
+    private static byte[] encode(ClientRequest request) {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int length = request.writeTo(buffer, 1, 1, null);
         byte[] frame = new byte[length];
         buffer.getBytes(0, frame);
         return frame;

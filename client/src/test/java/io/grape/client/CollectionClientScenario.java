@@ -85,7 +85,7 @@ class CollectionClientScenario extends ClientFixture {
             assertCode(ErrorCode.UNKNOWN_COLLECTION, () -> words.count(Consistency.LOCAL));
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> words.count(Consistency.LOCAL))
-                    .hasMessageContaining("answered by template " + 131)
+                    .hasMessageContaining("Expected reply template " + 131)
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
         }

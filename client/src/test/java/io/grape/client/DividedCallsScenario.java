@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.shards.ShardCover;
+import io.grape.transport.Polling;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,7 +183,7 @@ class DividedCallsScenario extends ClientFixture {
             assertThat(found.positions()).containsExactlyInAnyOrder(new Position(1, 41), new Position(2, 42));
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
-                    .hasMessageContaining("does not answer this request")
+                    .hasMessageContaining("Expected reply template")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
         }
@@ -201,7 +202,7 @@ class DividedCallsScenario extends ClientFixture {
             cluster.requests.clear();
             cluster.script = (node, request) -> find(node, request, oneLess);
             assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
-                    .hasMessageContaining("Group 1 answered for other shards")
+                    .hasMessageContaining("Group 1 served different shards")
                     .isInstanceOfSatisfying(
                             GrapeException.class,
                             // Whether the deadline passes during an attempt or between two is chance.
@@ -235,7 +236,7 @@ class DividedCallsScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(
                 patient().requestTimeout(Duration.ofSeconds(1)).build())) {
             assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
-                    .hasMessageContaining("An earlier attempt was refused: Group 1 answered for other shards")
+                    .hasMessageContaining("An earlier attempt was rejected: Group 1 served different shards")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT));
         }
@@ -309,5 +310,28 @@ class DividedCallsScenario extends ClientFixture {
             // One wait for places and one for the answer; one after the other they needed 20.
             assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(timeout.multipliedBy(8));
         }
+    }
+
+    @Test
+    void readWithMoreGroupsThanSlotsIsSentInRounds() {
+        cluster.script = (node, request) -> find(node, request, ShardCover.of(GroupFrames.TWO, 1));
+        try (GrapeClient client = connect(1)) {
+            SearchResult found = client.search(WORDS, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
+            assertThat(found.hits()).extracting(SearchHit::idLeast).containsExactly(1L, 3L);
+        }
+    }
+
+    @Test
+    void partlySentReadFailsOnceAtItsDeadlineOrOnClose() {
+        cluster.script = (node, request) -> {};
+        Heard outcomes = new Heard();
+        try (GrapeClient client = connect(1)) {
+            client.callbacks(Duration.ofMillis(50)).search(WORDS, new float[2], 1, Consistency.LOCAL, outcomes);
+            Polling.until("the first search has timed out", () -> !outcomes.lines.isEmpty());
+            client.callbacks(Duration.ofMinutes(1)).search(WORDS, new float[2], 1, Consistency.LOCAL, outcomes);
+        }
+        assertThat(outcomes.lines)
+                .extracting(line -> line.substring(0, line.indexOf(' ')))
+                .containsExactly("TIMED_OUT", "CLIENT_CLOSED");
     }
 }

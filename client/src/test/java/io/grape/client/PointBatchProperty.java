@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FrameCheck;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
-import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -22,7 +21,6 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 class PointBatchProperty {
-    private static final ShardTable TABLE = FirstTable.of(1, 1, List.of(0));
 
     @SeededTest(cases = 100)
     void whatIsEncodedIsWhatWasAddedAndAsLongAsWasSaid(
@@ -43,7 +41,8 @@ class PointBatchProperty {
             batch.add(i, -i, vectors[i], payloads[i]);
         }
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        int length = new RequestEncoder().upsert(buffer, 3, 1, batch, batch.route(TABLE, 3));
+        CollectionInfo collection = new CollectionInfo(3, "points", dimension, Metric.COSINE, ElementType.FLOAT32, 0);
+        int length = new ClientRequest().upsert(collection, batch).writeTo(buffer, 1, 1, null);
         assertThat(length).isEqualTo((int) batch.encodedLength());
         assertThat(FrameCheck.check(buffer, 0, length)).isEqualTo(ErrorCode.OK);
         UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());

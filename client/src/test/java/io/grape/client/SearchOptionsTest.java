@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 /** What a search is told arrives, also in a buffer that held another search before. */
 class SearchOptionsTest {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private final RequestEncoder encoder = new RequestEncoder();
 
     @Test
     void everyOptionIsInTheMessage() {
@@ -82,7 +81,10 @@ class SearchOptionsTest {
     }
 
     private SearchDecoder encode(SearchOptions options) {
-        int length = encoder.search(buffer, 4, new float[] {1, 2}, 3, Consistency.LOCAL, options, 1);
+        int length = new ClientRequest()
+                .search(ClientFixture.WORDS, new float[] {1, 2}, 3, options)
+                .at(Consistency.LOCAL)
+                .writeTo(buffer, 1, 1, null);
         new io.grape.codecs.sbe.SearchEncoder()
                 .wrap(buffer, MessageHeaderDecoder.ENCODED_LENGTH)
                 .groupId(1);

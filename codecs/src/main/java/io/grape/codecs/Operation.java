@@ -154,6 +154,7 @@ public enum Operation {
 
     private final int templateId;
     private final int replyTemplateId;
+    private final boolean replyHasPosition;
     private final Kind kind;
     private final Role role;
     private final Routing routing;
@@ -169,6 +170,7 @@ public enum Operation {
     Operation(int templateId, int replyTemplateId, Kind kind, Role role, Routing routing, Merge merge, @Nullable String metricLabel) {
         this.templateId = templateId;
         this.replyTemplateId = replyTemplateId;
+        this.replyHasPosition = Objects.requireNonNull(FrameShapes.of(replyTemplateId)).field("index") != null;
         this.kind = kind;
         this.role = role;
         this.routing = routing;
@@ -198,6 +200,11 @@ public enum Operation {
     /** Returns the SBE template id of a successful reply. */
     public int replyTemplateId() {
         return replyTemplateId;
+    }
+
+    /** Returns whether the reply reports a log position, in {@code groupId} and {@code index} fields laid out as in {@code WriteReply}. */
+    public boolean replyHasPosition() {
+        return replyHasPosition;
     }
 
     /** Returns how the server processes the request. */

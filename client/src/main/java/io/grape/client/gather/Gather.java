@@ -16,6 +16,7 @@ public abstract class Gather {
     int groupId;
 
     long index;
+    private final int replyTemplateId;
     private final int parts;
     private int waiting;
     private int failed;
@@ -23,7 +24,8 @@ public abstract class Gather {
     private ErrorCode code = ErrorCode.OK;
     private String text = "";
 
-    Gather(ReplyHandler target, int parts) {
+    Gather(ReplyHandler target, int replyTemplateId, int parts) {
+        this.replyTemplateId = replyTemplateId;
         this.target = target;
         this.parts = parts;
         this.waiting = parts;
@@ -43,7 +45,7 @@ public abstract class Gather {
 
         @Override
         public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-            answered(part, templateId, buffer, offset, length);
+            answered(part, templateId, buffer, offset);
         }
 
         @Override
@@ -72,28 +74,27 @@ public abstract class Gather {
         }
     }
 
-    private synchronized void answered(int part, int templateId, DirectBuffer buffer, int offset, int length) {
+    private synchronized void answered(int part, int templateId, DirectBuffer buffer, int offset) {
         try {
-            hear(part, templateId, buffer, offset, length);
+            hear(part, templateId, buffer, offset);
         } finally {
             // Also if the whole throws at a part: who waits for the outcome would wait for ever.
             oneLess();
         }
     }
 
-    private void hear(int part, int templateId, DirectBuffer buffer, int offset, int length) {
-        boolean isTaken;
+    private void hear(int part, int templateId, DirectBuffer buffer, int offset) {
+        if (templateId != replyTemplateId) {
+            note(ErrorCode.INTERNAL, "Expected reply template " + replyTemplateId + ", but got " + templateId + ".");
+            return;
+        }
         try {
-            isTaken = take(part, templateId, buffer, offset, length);
+            take(part, buffer, offset);
         } catch (RuntimeException undecodable) {
             note(ErrorCode.MALFORMED_MESSAGE, "A reply contradicts itself: " + undecodable);
             return;
         }
-        if (isTaken) {
-            target.onPart(groupId, index);
-        } else {
-            note(ErrorCode.INTERNAL, "A reply of template " + templateId + " does not answer this request.");
-        }
+        target.onPart(groupId, index);
     }
 
     private synchronized void refused(ErrorCode errorCode, String errorText) {
@@ -134,12 +135,8 @@ public abstract class Gather {
         return "";
     }
 
-    /**
-     * Takes the reply of a part, and notes its group and index; it is valid during this call.
-     *
-     * @return false if the reply does not answer the request
-     */
-    abstract boolean take(int part, int templateId, DirectBuffer buffer, int offset, int length);
+    /** Merges one part's reply and sets {@link #groupId} and {@link #index}. The buffer is valid only during this call. */
+    abstract void take(int part, DirectBuffer buffer, int offset);
 
     /** All parts were answered: calls the target. */
     abstract void finish();

@@ -1,10 +1,12 @@
 package io.grape.client.gather;
 
 import io.grape.client.session.ReplyHandler;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -26,7 +28,7 @@ public final class GetGather extends Gather {
      * @param groupOfPart group of each part
      */
     public GetGather(ReplyHandler target, int[] owners, int[] groupOfPart) {
-        super(target, groupOfPart.length);
+        super(target, GetReplyDecoder.TEMPLATE_ID, groupOfPart.length);
         this.owners = owners;
         this.groupOfPart = groupOfPart;
         this.idsMost = new long[owners.length];
@@ -37,10 +39,7 @@ public final class GetGather extends Gather {
     }
 
     @Override
-    boolean take(int part, int templateId, DirectBuffer buffer, int offset, int length) {
-        if (templateId != GetReplyDecoder.TEMPLATE_ID) {
-            return false;
-        }
+    void take(int part, DirectBuffer buffer, int offset) {
         reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
@@ -49,7 +48,8 @@ public final class GetGather extends Gather {
         int[] asked = asked(groupOfPart[part]);
         GetReplyDecoder.PointsDecoder points = reply.points();
         if (points.count() != asked.length) {
-            return false;
+            note(ErrorCode.INTERNAL, "Expected " + asked.length + " points, but got " + points.count() + ".");
+            return;
         }
         int[] payloadLengths = new int[asked.length];
         for (int i = 0; points.hasNext(); i++) {
@@ -60,7 +60,6 @@ public final class GetGather extends Gather {
             payloadLengths[i] = points.payloadLength();
         }
         takeBytes(asked, payloadLengths, dimensionOfPart);
-        return true;
     }
 
     private void takeBytes(int[] asked, int[] payloadLengths, int dimensionOfPart) {
@@ -87,18 +86,7 @@ public final class GetGather extends Gather {
     }
 
     private int[] asked(int group) {
-        int count = 0;
-        for (int owner : owners) {
-            count += owner == group ? 1 : 0;
-        }
-        int[] asked = new int[count];
-        int next = 0;
-        for (int i = 0; i < owners.length; i++) {
-            if (owners[i] == group) {
-                asked[next++] = i;
-            }
-        }
-        return asked;
+        return IntStream.range(0, owners.length).filter(i -> owners[i] == group).toArray();
     }
 
     @Override

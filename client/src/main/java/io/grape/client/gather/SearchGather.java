@@ -2,12 +2,10 @@ package io.grape.client.gather;
 
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
-import io.grape.shards.ShardCover;
 import io.grape.shards.ShardTable;
 import java.nio.ByteOrder;
 import java.util.BitSet;
@@ -21,17 +19,14 @@ import org.agrona.ExpandableArrayBuffer;
  * shard that is being handed over may be answered for by both of its owners, as long as neither is written to: then each of its points is taken
  * once. Replicas that may be behind must answer by the table: one of them could still have a shard that has been elsewhere since.
  */
-public final class SearchGather extends Gather {
+public final class SearchGather extends CoveringGather {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchReplyDecoder reply = new SearchReplyDecoder();
-    private final ShardTable table;
     private final boolean isSmallerNearer;
-    private final boolean isNewest;
     private final long[] idsMost;
     private final long[] idsLeast;
     private final float[] scores;
     private final long[] versions;
-    private ShardCover covered = ShardCover.NONE;
     private final BitSet sealed = new BitSet();
     private final BitSet sealedTwice = new BitSet();
     private int count;
@@ -48,10 +43,8 @@ public final class SearchGather extends Gather {
      */
     public SearchGather(
             ReplyHandler target, ShardTable table, int parts, int k, boolean isSmallerNearer, boolean isNewest) {
-        super(target, parts);
-        this.table = table;
+        super(target, SearchReplyDecoder.TEMPLATE_ID, table, parts, isNewest);
         this.isSmallerNearer = isSmallerNearer;
-        this.isNewest = isNewest;
         this.idsMost = new long[k];
         this.idsLeast = new long[k];
         this.scores = new float[k];
@@ -59,10 +52,7 @@ public final class SearchGather extends Gather {
     }
 
     @Override
-    boolean take(int part, int templateId, DirectBuffer buffer, int offset, int length) {
-        if (templateId != SearchReplyDecoder.TEMPLATE_ID) {
-            return false;
-        }
+    void take(int part, DirectBuffer buffer, int offset) {
         reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
@@ -70,20 +60,11 @@ public final class SearchGather extends Gather {
         // What an older node says nothing of is exact.
         exact &= reply.exact() != BooleanType.FALSE;
         ef = Math.max(ef, reply.ef());
-        ShardCover said = new ShardCover(reply.shardCount(), reply.shardsHash());
-        if (!isNewest && !said.equals(ShardCover.of(table, groupId))) {
-            note(
-                    ErrorCode.NOT_OWNER,
-                    "Group " + groupId + " answered for other shards than the table of epoch " + table.epoch()
-                            + " gives it, so the groups' answers do not add up to all points once; search again.");
-            return true;
-        }
-        covered = covered.plus(said);
+        addCoverage(reply.shardCount(), reply.shardsHash());
         for (SearchReplyDecoder.HitsDecoder hit : reply.hits()) {
             add(hit.id().most(), hit.id().least(), hit.score(), hit.version());
         }
         takeSealed();
-        return true;
     }
 
     private void takeSealed() {
@@ -133,15 +114,7 @@ public final class SearchGather extends Gather {
 
     @Override
     void finish() {
-        ShardCover expected = ShardCover.all(table.shardCount());
-        for (int shard = sealedTwice.nextSetBit(0); shard >= 0; shard = sealedTwice.nextSetBit(shard + 1)) {
-            expected = expected.with(shard);
-        }
-        if (!covered.equals(expected)) {
-            target.onError(
-                    ErrorCode.NOT_OWNER,
-                    "The groups answered for " + covered.count() + " of " + table.shardCount()
-                            + " shards or for one of them twice, because shards are on their way; search again.");
+        if (!requireFullCoverage(sealedTwice)) {
             return;
         }
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer(MessageHeaderEncoder.ENCODED_LENGTH

@@ -18,20 +18,16 @@ public final class WriteGather extends Gather {
 
     /** @param parts number of groups that the batch was divided over */
     public WriteGather(ReplyHandler target, int parts) {
-        super(target, parts);
+        super(target, WriteReplyDecoder.TEMPLATE_ID, parts);
     }
 
     @Override
-    boolean take(int part, int templateId, DirectBuffer buffer, int offset, int length) {
-        if (templateId != WriteReplyDecoder.TEMPLATE_ID) {
-            return false;
-        }
+    void take(int part, DirectBuffer buffer, int offset) {
         reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
         changed += reply.changed();
         isDuplicate |= reply.duplicate() == BooleanType.TRUE;
-        return true;
     }
 
     @Override

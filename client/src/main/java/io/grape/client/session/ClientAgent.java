@@ -30,28 +30,21 @@ final class ClientAgent implements Agent {
     private long busyNs;
     private volatile boolean isQuiet;
 
-    /**
-     * What callers hand over.
-     *
-     * @param requests encoded and submitted
-     * @param later    to be done again after a pause
-     * @param pool     of which each request has a slot until it is answered
-     */
-    record Submissions(ManyToOneConcurrentArrayQueue<RequestSlot> requests, LaterWork later, RequestPool pool) {}
-
     ClientAgent(
             ClientNetwork network,
             NanoClock clock,
-            Submissions submissions,
+            ManyToOneConcurrentArrayQueue<RequestSlot> submissions,
+            LaterWork later,
+            RequestPool pool,
             Sessions sessions,
             Requests requests,
             ReplyAdapter replies,
             ClientView view) {
         this.network = network;
         this.clock = clock;
-        this.submissions = submissions.requests();
-        this.later = submissions.later();
-        this.pool = submissions.pool();
+        this.submissions = submissions;
+        this.later = later;
+        this.pool = pool;
         this.sessions = sessions;
         this.requests = requests;
         this.replies = replies;

@@ -72,7 +72,7 @@ public final class ClientCore implements AutoCloseable {
         agent = new ClientAgent(
                 network,
                 clock,
-                new ClientAgent.Submissions(submissions, later, pool),
+                submissions, later, pool,
                 sessions,
                 requests,
                 replies,

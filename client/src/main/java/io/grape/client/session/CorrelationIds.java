@@ -1,5 +1,7 @@
 package io.grape.client.session;
 
+import io.grape.codecs.RequestField;
+
 /**
  * Correlation ids that no other client instance used: a counter from a random start, and the slot in the low bits.
  *
@@ -27,7 +29,7 @@ final class CorrelationIds {
     /** Gives a request another id: answers to what was sent under the one before are not heard from now on. */
     void renew(RequestSlot request) {
         request.correlationId = next(request.index);
-        RequestFields.correlationId(request.buffer, request.correlationId);
+        RequestFields.putLong(request.buffer, RequestField.CORRELATION_ID, request.correlationId);
     }
 
     static int slot(long correlationId) {

@@ -1,18 +1,11 @@
 package io.grape.client.session;
 
 import io.grape.codecs.FrameCheck;
-import io.grape.codecs.sbe.ChangesReplyDecoder;
-import io.grape.codecs.sbe.CollectionsReplyDecoder;
-import io.grape.codecs.sbe.CountReplyDecoder;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
-import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.PlacementReplyDecoder;
-import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
-import io.grape.codecs.sbe.SearchBatchReplyDecoder;
-import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
@@ -26,6 +19,7 @@ import org.agrona.DirectBuffer;
 
 /** Takes what nodes send, checks it, and hands it to the sessions or to the request that it answers. Polling thread. */
 final class ReplyAdapter implements MessageHandler {
+    private static final Operation[] OPERATIONS = Operation.values();
     private static final int SESSION_ID_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + WriteReplyDecoder.sessionIdEncodingOffset();
     private static final int CORRELATION_ID_OFFSET =
@@ -67,20 +61,6 @@ final class ReplyAdapter implements MessageHandler {
         header.wrap(buffer, offset);
         int templateId = header.templateId();
         switch (templateId) {
-            case WriteReplyDecoder.TEMPLATE_ID,
-                    SearchReplyDecoder.TEMPLATE_ID,
-                    GetReplyDecoder.TEMPLATE_ID,
-                    CountReplyDecoder.TEMPLATE_ID,
-                    SearchBatchReplyDecoder.TEMPLATE_ID,
-                    ChangesReplyDecoder.TEMPLATE_ID,
-                    PlacementReplyDecoder.TEMPLATE_ID,
-                    CollectionsReplyDecoder.TEMPLATE_ID -> {
-                requests.onKnownIndex(
-                        buffer.getInt(offset + GROUP_ID_OFFSET, ByteOrder.LITTLE_ENDIAN),
-                        buffer.getLong(offset + INDEX_OFFSET, ByteOrder.LITTLE_ENDIAN));
-                onReply(templateId, buffer, offset, length);
-            }
-            case RebalanceReplyDecoder.TEMPLATE_ID -> onReply(templateId, buffer, offset, length);
             case RouteReplyDecoder.TEMPLATE_ID -> onRoutes(buffer, offset, length);
             case StatusReplyDecoder.TEMPLATE_ID -> onStatus(buffer, offset, length);
             case ErrorReplyDecoder.TEMPLATE_ID -> onError(buffer, offset);
@@ -92,9 +72,25 @@ final class ReplyAdapter implements MessageHandler {
                         sessionEvent.commitIndex());
                 sessions.onEvent(sessionEvent, nowNs);
             }
-            default -> malformedReplies.getAndIncrement();
+            default -> onOperationReply(templateId, buffer, offset, length);
         }
         return true;
+    }
+
+    @HotPath
+    private void onOperationReply(int templateId, DirectBuffer buffer, int offset, int length) {
+        for (Operation operation : OPERATIONS) {
+            if (operation.replyTemplateId() == templateId) {
+                if (operation.replyHasPosition()) {
+                    requests.onKnownIndex(
+                            buffer.getInt(offset + GROUP_ID_OFFSET, ByteOrder.LITTLE_ENDIAN),
+                            buffer.getLong(offset + INDEX_OFFSET, ByteOrder.LITTLE_ENDIAN));
+                }
+                onReply(templateId, buffer, offset, length);
+                return;
+            }
+        }
+        malformedReplies.getAndIncrement();
     }
 
     @HotPath

@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import io.grape.codecs.RequestField;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.util.ArrayDeque;
@@ -61,12 +62,12 @@ final class Requests implements Sessions.Listener {
         slot.isUncertain = false;
         pool.began(slot);
         if (slot.isWrite) {
-            RequestFields.clientId(slot.buffer, config.clientId());
+            RequestFields.putLong(slot.buffer, RequestField.CLIENT_ID, config.clientId());
             if (slot.sequence == 0 || window.reserve(slot)) {
                 freshWrites.addLast(slot);
             } else {
                 slot.sequence = 0;
-                fail(slot, ErrorCode.SEQUENCE_OUT_OF_WINDOW, RequestTexts.sequence(window));
+                fail(slot, ErrorCode.SEQUENCE_OUT_OF_WINDOW, sequenceMessage(window));
             }
         } else {
             readyReads++;
@@ -129,9 +130,9 @@ final class Requests implements Sessions.Listener {
             window.assign(slot);
         }
         slot.isFresh = false;
-        RequestFields.sequence(slot.buffer, slot.sequence);
+        RequestFields.putLong(slot.buffer, RequestField.SEQUENCE, slot.sequence);
         // Never again for this write in this group: a copy must keep what it said the first time.
-        RequestFields.knownIndex(slot.buffer, known.index(slot.groupId));
+        RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, known.index(slot.groupId));
         readyResends++;
         return trySend(slot);
     }
@@ -176,13 +177,17 @@ final class Requests implements Sessions.Listener {
             return 0;
         }
         if (slot.length > session.maxMessageLength()) {
-            fail(slot, ErrorCode.MESSAGE_TOO_LARGE, RequestTexts.tooLong(slot, session.maxMessageLength()));
+            fail(slot, ErrorCode.MESSAGE_TOO_LARGE, tooLongMessage(slot, session.maxMessageLength()));
             return 1;
         }
-        RequestFields.sessionId(slot.buffer, session.sessionId());
-        RequestFields.groupId(slot.buffer, slot.groupId);
+        RequestFields.putLong(slot.buffer, RequestField.SESSION_ID, session.sessionId());
+        RequestFields.putInt(slot.buffer, RequestField.GROUP_ID, slot.groupId);
         if (slot.isWrite) {
-            RequestFields.ofAttempt(slot.buffer, window.toldThrough(), slot.isUncertain);
+            RequestFields.putLong(slot.buffer, RequestField.ACKNOWLEDGED_THROUGH, window.toldThrough());
+            if (slot.isUncertain) {
+                // An earlier attempt may be in the log. Epoch 0 defers the ownership check until the write is applied.
+                RequestFields.putLong(slot.buffer, RequestField.TABLE_EPOCH, 0);
+            }
         }
         return switch (session.offer(slot.buffer, slot.length)) {
             case SENT -> {
@@ -196,7 +201,7 @@ final class Requests implements Sessions.Listener {
             }
             case TOO_LONG -> {
                 int limit = AeronNetwork.REQUEST_TERM_LENGTH / 8;
-                fail(slot, ErrorCode.MESSAGE_TOO_LARGE, RequestTexts.tooLong(slot, limit));
+                fail(slot, ErrorCode.MESSAGE_TOO_LARGE, tooLongMessage(slot, limit));
                 yield 1;
             }
         };
@@ -209,7 +214,7 @@ final class Requests implements Sessions.Listener {
             return false;
         }
         if (slot.isWrite && group != slot.groupId) {
-            RequestFields.knownIndex(slot.buffer, known.index(group)); // Another log, where no copy was carried out.
+            RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, known.index(group)); // Another log, where no copy was carried out.
         }
         correlationIds.renew(slot); // A second refusal by the group before says nothing of this one.
         slot.groupId = group;
@@ -304,7 +309,7 @@ final class Requests implements Sessions.Listener {
         switch (action) {
             case FAIL -> {
                 boolean unknown = slot.isWrite && slot.isUncertain && !RetryPolicy.isDeterministic(refusal.code());
-                fail(slot, refusal.code(), RequestTexts.refusal(refusal, unknown));
+                fail(slot, refusal.code(), refusalMessage(refusal, unknown));
             }
             case RETRY_LATER -> resend(slot, nowNs + RetryPolicy.pauseNs(refusal, slot.pauses++, slot.isWrite), false);
             case FOLLOW_LEADER -> {
@@ -363,7 +368,7 @@ final class Requests implements Sessions.Listener {
 
     private void tick(RequestSlot slot) {
         if (nowNs - slot.deadlineNs >= 0) {
-            fail(slot, ErrorCode.TIMED_OUT, RequestTexts.timeout(slot));
+            fail(slot, ErrorCode.TIMED_OUT, timeoutMessage(slot));
             return;
         }
         if (!slot.isWrite && slot.isCancelled()) {
@@ -388,7 +393,7 @@ final class Requests implements Sessions.Listener {
                 sessions.probe(nowNs);
             }
         } else if (slot.target >= 0 && !sessions.isKnown(slot.target)) {
-            fail(slot, ErrorCode.INVALID_CONFIGURATION, RequestTexts.notMember(slot));
+            fail(slot, ErrorCode.INVALID_CONFIGURATION, notMemberMessage(slot));
         }
     }
 
@@ -437,5 +442,42 @@ final class Requests implements Sessions.Listener {
     /** Returns how many replies came for requests that had their outcome, or from attempts given up; any thread. */
     long strayReplies() {
         return strayReplies.get();
+    }
+
+    private static String tooLongMessage(RequestSlot slot, int limit) {
+        return "The request takes " + slot.length + " bytes and the node accepts " + limit + "; make it smaller.";
+    }
+
+    private static String timeoutMessage(RequestSlot slot) {
+        StringBuilder text = new StringBuilder(160);
+        boolean isOpenEnded = slot.isUncertain || slot.state == RequestSlot.State.SENT;
+        text.append(slot.target >= 0 ? "No answer from node " + slot.target : "No answer")
+                .append(" within the deadline");
+        text.append(" after ").append(slot.attempts).append(" attempts");
+        if (slot.isWrite) {
+            text.append(isOpenEnded ? "; the outcome is unknown" : "; nothing was done");
+        }
+        if (slot.lastCode != ErrorCode.OK) {
+            text.append("; the last refusal was ")
+                    .append(slot.lastCode)
+                    .append(": ")
+                    .append(slot.lastText);
+        }
+        return text.append('.').toString();
+    }
+
+    private static String refusalMessage(Refusal refusal, boolean isEarlierAttemptOpen) {
+        return isEarlierAttemptOpen
+                ? refusal.text() + " An earlier attempt was not answered: its outcome is unknown."
+                : refusal.text();
+    }
+
+    private static String notMemberMessage(RequestSlot slot) {
+        return "Node " + slot.target + " is not a member that this client may talk to.";
+    }
+
+    private static String sequenceMessage(WriteWindow window) {
+        return "A sequence must be above every earlier one, " + window.lastSequence() + ", and at most "
+                + WriteWindow.LENGTH + " above what is acknowledged, " + window.toldThrough() + "; nothing was sent.";
     }
 }

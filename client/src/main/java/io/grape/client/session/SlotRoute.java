@@ -1,12 +1,11 @@
 package io.grape.client.session;
 
-import io.grape.codecs.sbe.DeleteDecoder;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestField;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import java.nio.ByteOrder;
@@ -15,13 +14,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the group of a request anew after a node said that the shard has another owner. Polling thread; not a hot path.
+ * Finds the groups that own a request's points, and reroutes a request that was rejected with {@code NOT_OWNER}.
+ *
+ * <p>The static methods are thread-safe. Rerouting runs on the polling thread.
  */
-final class SlotRoute {
+public final class SlotRoute {
     /** The request's points belong to several groups now: it cannot be sent as it is. */
-    static final int SEVERAL = -1;
+    public static final int SEVERAL = -1;
 
-    private static final int NO_POINT = -2;
 
     /** After so many refusals by the group that owns the points by the newest table, that table is not what is old. */
     private static final int MOST_RETURNS = 20;
@@ -29,12 +29,10 @@ final class SlotRoute {
     private static final int SHARD_COUNT_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + SearchReplyDecoder.shardCountEncodingOffset();
 
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final UpsertDecoder upsert = new UpsertDecoder();
-    private final DeleteDecoder delete = new DeleteDecoder();
-    private final GetDecoder get = new GetDecoder();
-
+    private final RequestView request = new RequestView();
     private volatile @Nullable Redivider redivider;
+
+    SlotRoute() {}
 
     void redivider(Redivider by) {
         redivider = by;
@@ -44,7 +42,7 @@ final class SlotRoute {
     void divide(RequestSlot slot, Requests requests, long nowNs) {
         Runnable parts = parts(slot, nowNs);
         if (parts == null) {
-            requests.fail(slot, ErrorCode.NOT_OWNER, RequestTexts.MOVED);
+            requests.fail(slot, ErrorCode.NOT_OWNER, "The request's shards have migrated. Retry the request.");
         } else {
             requests.finish(slot);
             parts.run();
@@ -83,42 +81,20 @@ final class SlotRoute {
         if (handler != null && handler.asksAgain()) {
             return SEVERAL;
         }
-        if (table == null) {
+        if (table == null
+                || !request.tryWrap(slot.buffer, 0, slot.length)
+                || request.operation().routing() != Operation.Routing.BY_POINT
+                || request.pointCount() == 0) {
             return slot.groupId;
         }
-        return switch (header.wrap(slot.buffer, 0).templateId()) {
-            case UpsertDecoder.TEMPLATE_ID -> {
-                upsert.wrapAndApplyHeader(slot.buffer, 0, header);
-                int collectionId = upsert.collectionId();
-                int owner = NO_POINT;
-                for (UpsertDecoder.PointsDecoder point : upsert.points()) {
-                    owner = join(owner, groupOf(table, collectionId, point.id()));
-                }
-                yield owner == NO_POINT ? slot.groupId : unlessRefusedForGood(slot, owner);
-            }
-            case DeleteDecoder.TEMPLATE_ID -> {
-                delete.wrapAndApplyHeader(slot.buffer, 0, header);
-                int collectionId = delete.collectionId();
-                int owner = NO_POINT;
-                for (DeleteDecoder.PointsDecoder point : delete.points()) {
-                    owner = join(owner, groupOf(table, collectionId, point.id()));
-                }
-                yield owner == NO_POINT ? slot.groupId : unlessRefusedForGood(slot, owner);
-            }
-            case GetDecoder.TEMPLATE_ID -> {
-                get.wrapAndApplyHeader(slot.buffer, 0, header);
-                int collectionId = get.collectionId();
-                int owner = NO_POINT;
-                for (GetDecoder.PointsDecoder point : get.points()) {
-                    owner = join(owner, groupOf(table, collectionId, point.id()));
-                }
-                if (owner >= 0 && owner != slot.groupId) {
-                    forgetPosition(slot);
-                }
-                yield owner == NO_POINT ? slot.groupId : owner;
-            }
-            default -> slot.groupId;
-        };
+        int owner = ownerOfAll(request, table);
+        if (request.operation().kind() == Operation.Kind.WRITE) {
+            return unlessRefusedForGood(slot, owner);
+        }
+        if (owner != SEVERAL && owner != slot.groupId) {
+            forgetPosition(slot);
+        }
+        return owner;
     }
 
     /**
@@ -136,16 +112,24 @@ final class SlotRoute {
      * that brought everything that its predecessor had.
      */
     private static void forgetPosition(RequestSlot slot) {
-        int offset = MessageHeaderDecoder.ENCODED_LENGTH + GetDecoder.minPositionEncodingOffset();
-        slot.buffer.putLong(offset, 0, ByteOrder.LITTLE_ENDIAN);
+        RequestFields.putLong(slot.buffer, RequestField.MIN_POSITION, 0);
     }
 
-    /** Returns the owner of the points so far and of one more. */
-    private static int join(int soFar, int group) {
-        return soFar == NO_POINT || soFar == group ? group : SEVERAL;
+    /** Returns the group that owns all points of a non-empty request, or {@link #SEVERAL}. */
+    @HotPath
+    public static int ownerOfAll(RequestView request, ShardTable table) {
+        int owner = ownerOf(request, 0, table);
+        for (int point = request.pointCount() - 1; point > 0; point--) {
+            if (ownerOf(request, point, table) != owner) {
+                return SEVERAL;
+            }
+        }
+        return owner;
     }
 
-    private static int groupOf(ShardTable table, int collectionId, PointIdDecoder id) {
-        return table.groupOf(table.shardOf(collectionId, id.most(), id.least()));
+    /** Returns the group that owns one point of a request. */
+    @HotPath
+    public static int ownerOf(RequestView request, int point, ShardTable table) {
+        return table.groupOf(table.shardOf(request.collectionId(), request.idMost(point), request.idLeast(point)));
     }
 }

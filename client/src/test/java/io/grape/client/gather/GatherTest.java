@@ -125,7 +125,7 @@ class GatherTest {
         ShardCover withoutOne = ShardCover.of(TABLE.withOwner(0, 2), 1);
         answer(gather, 0, template, found(1, withoutOne, new long[] {1}, new float[] {3}));
         answer(gather, 1, template, found(2, ShardCover.of(TABLE, 2), new long[] {2}, new float[] {4}));
-        assertThat(heard).hasSize(3).last().asString().startsWith("NOT_OWNER The groups answered for 15 of 16 shards");
+        assertThat(heard).hasSize(3).last().asString().startsWith("NOT_OWNER The replies covered 15 of 16 shards");
     }
 
     @Test
@@ -145,7 +145,7 @@ class GatherTest {
         int template = SearchReplyDecoder.TEMPLATE_ID;
         answer(gather, 0, template, found(1, ShardCover.of(newer, 1), new long[] {1}, new float[] {3}));
         answer(gather, 1, template, found(2, ShardCover.of(newer, 2), new long[] {2}, new float[] {4}));
-        assertThat(heard).last().asString().startsWith("NOT_OWNER Group 1 answered for other shards");
+        assertThat(heard).last().asString().startsWith("NOT_OWNER Group 1 served different shards");
     }
 
     /** Between the moment at which its new owner has the shard and that at which the old one lets go, both answer with the same points. */
@@ -167,7 +167,7 @@ class GatherTest {
         int template = SearchReplyDecoder.TEMPLATE_ID;
         answer(gather, 0, template, found(1, ShardCover.of(TABLE, 1), new long[] {1}, new float[] {1}, 0));
         answer(gather, 1, template, found(2, ShardCover.of(newer, 2), new long[] {2}, new float[] {2}));
-        assertThat(heard).last().asString().startsWith("NOT_OWNER The groups answered for 17 of 16 shards");
+        assertThat(heard).last().asString().startsWith("NOT_OWNER The replies covered 17 of 16 shards");
     }
 
     @Test

@@ -125,7 +125,7 @@ class AllocationTest {
         ClientAgent agent = new ClientAgent(
                 network,
                 () -> nowNs,
-                new ClientAgent.Submissions(submissions, new LaterWork(), pool),
+                submissions, new LaterWork(), pool,
                 sessions,
                 requests,
                 new ReplyAdapter(sessions, requests),

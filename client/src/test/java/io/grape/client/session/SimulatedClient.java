@@ -89,7 +89,7 @@ final class SimulatedClient {
         agent = new ClientAgent(
                 cluster,
                 () -> cluster.nowNs,
-                new ClientAgent.Submissions(submissions, new LaterWork(), pool),
+                submissions, new LaterWork(), pool,
                 sessions,
                 requests,
                 replies,

@@ -1,0 +1,394 @@
+package io.grape.client;
+
+import io.grape.client.session.RequestFields;
+import io.grape.client.session.RequestSlot;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestField;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ChangeNodeEncoder;
+import io.grape.codecs.sbe.ChangePlacementEncoder;
+import io.grape.codecs.sbe.CountEncoder;
+import io.grape.codecs.sbe.CreateCollectionEncoder;
+import io.grape.codecs.sbe.DeleteEncoder;
+import io.grape.codecs.sbe.DropCollectionEncoder;
+import io.grape.codecs.sbe.ElementType;
+import io.grape.codecs.sbe.GetEncoder;
+import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
+import io.grape.codecs.sbe.ListCollectionsEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.Metric;
+import io.grape.codecs.sbe.MoveShardEncoder;
+import io.grape.codecs.sbe.PlacementQueryEncoder;
+import io.grape.codecs.sbe.PlacementWish;
+import io.grape.codecs.sbe.ReadChangesEncoder;
+import io.grape.codecs.sbe.RebalanceRequestEncoder;
+import io.grape.codecs.sbe.RebalanceWish;
+import io.grape.codecs.sbe.RenameCollectionEncoder;
+import io.grape.codecs.sbe.ScrollEncoder;
+import io.grape.codecs.sbe.SearchBatchEncoder;
+import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.codecs.sbe.StatusEncoder;
+import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.platform.HotPath;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntUnaryOperator;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An encoded request and its routing arguments. Every API builds its requests here, so each operation is validated and encoded in
+ * one method.
+ *
+ * <p>Obtain an instance from {@link RequestRouter#request}, call one operation method and pass the result to the router, which
+ * recycles it. The request is encoded as if there were only one group; {@link #writeTo} derives each group's part. The polling thread
+ * fills in the session and deduplication fields. Not thread-safe.
+ */
+final class ClientRequest {
+    /** The {@link #groupId} of a request that is routed by its descriptor. */
+    static final int NO_GROUP = Integer.MIN_VALUE;
+
+    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+    private static final Consistency AT_LEAST = new Consistency(Consistency.Kind.AT_LEAST_POSITION, 0);
+
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
+    private final RequestView view = new RequestView();
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final UpsertEncoder upsert = new UpsertEncoder();
+    private final DeleteEncoder delete = new DeleteEncoder();
+    private final GetEncoder get = new GetEncoder();
+    private final SearchEncoder search = new SearchEncoder();
+    private final SearchBatchEncoder searchBatch = new SearchBatchEncoder();
+    private final CountEncoder count = new CountEncoder();
+    private final ScrollEncoder scroll = new ScrollEncoder();
+    private final ReadChangesEncoder readChanges = new ReadChangesEncoder();
+
+    private int maxBatchPoints = PointBatch.MAX_POINTS;
+    private int maxMessageLength = Integer.MAX_VALUE;
+    private @Nullable CollectionInfo collection;
+    private Consistency consistency = Consistency.LINEARIZABLE;
+    private long minPosition;
+    private int target;
+    private int groupId;
+
+    /** Sets the cluster's limits, against which the next operation is validated. */
+    ClientRequest limits(int maxBatchPoints, int maxMessageLength) {
+        this.maxBatchPoints = maxBatchPoints;
+        this.maxMessageLength = maxMessageLength;
+        return this;
+    }
+
+    @HotPath
+    ClientRequest upsert(CollectionInfo collection, PointBatch batch) {
+        RequestChecks.batch(collection, batch, maxBatchPoints, maxMessageLength);
+        batch.encodeInto(upsert.wrapAndApplyHeader(buffer, 0, header).dimension(batch.dimension()));
+        return encoded(upsert.limit()).in(collection);
+    }
+
+    /** Encodes a delete. {@code idsMost} is null for numeric ids, and {@code versions} is null for an unconditional delete. */
+    @HotPath
+    ClientRequest delete(CollectionInfo collection, long @Nullable [] idsMost, long[] ids, long @Nullable [] versions) {
+        RequestChecks.ids(ids);
+        RequestChecks.count(ids.length, maxBatchPoints);
+        DeleteEncoder.PointsEncoder points = delete.wrapAndApplyHeader(buffer, 0, header).pointsCount(ids.length);
+        for (int i = 0; i < ids.length; i++) {
+            points.next().expectedVersion(versions == null ? PointBatch.ANY_VERSION : versions[i]);
+            points.id().most(idsMost == null ? 0 : idsMost[i]).least(ids[i]);
+        }
+        return encoded(delete.limit()).in(collection);
+    }
+
+    @HotPath
+    ClientRequest get(CollectionInfo collection, long @Nullable [] idsMost, long[] ids, boolean withVectors) {
+        RequestChecks.ids(ids);
+        get.wrapAndApplyHeader(buffer, 0, header).withVectors(flag(withVectors));
+        GetEncoder.PointsEncoder points = get.pointsCount(ids.length);
+        for (int i = 0; i < ids.length; i++) {
+            points.next().id().most(idsMost == null ? 0 : idsMost[i]).least(ids[i]);
+        }
+        return encoded(get.limit()).in(collection);
+    }
+
+    @HotPath
+    ClientRequest search(CollectionInfo collection, float[] query, int k, SearchOptions options) {
+        RequestChecks.options(options);
+        search.wrapAndApplyHeader(buffer, 0, header)
+                .k(k)
+                .exact(flag(options.isExact()))
+                .filter(options.filter())
+                .ef(options.ef())
+                .scoreLimit(options.scoreLimit());
+        buffer.putInt(search.limit(), query.length * Float.BYTES, ORDER);
+        int offset = putQuery(search.limit() + SearchEncoder.vectorHeaderLength(), query, collection);
+        return encoded(options.encodeIds(buffer, offset)).in(collection);
+    }
+
+    @HotPath
+    ClientRequest searchBatch(CollectionInfo collection, float[][] queries, int k, SearchOptions options) {
+        RequestChecks.count(queries.length, maxBatchPoints);
+        RequestChecks.options(options);
+        searchBatch
+                .wrapAndApplyHeader(buffer, 0, header)
+                .k(k)
+                .dimension(collection.dimension())
+                .exact(flag(options.isExact()))
+                .filter(options.filter())
+                .ef(options.ef())
+                .scoreLimit(options.scoreLimit());
+        buffer.putInt(searchBatch.limit(), queries.length * collection.dimension() * Float.BYTES, ORDER);
+        int offset = searchBatch.limit() + SearchBatchEncoder.vectorsHeaderLength();
+        for (float[] query : queries) {
+            offset = putQuery(offset, query, collection);
+        }
+        int length = options.encodeIds(buffer, offset);
+        RequestChecks.messageLength(length, maxMessageLength);
+        return encoded(length).in(collection);
+    }
+
+    @HotPath
+    ClientRequest count(CollectionInfo collection) {
+        return encoded(count.wrapAndApplyHeader(buffer, 0, header).limit()).in(collection);
+    }
+
+    /** Encodes a request for the page after the given id, or for the first page of a new snapshot if {@code snapshot} is -1. */
+    @HotPath
+    ClientRequest scroll(
+            CollectionInfo collection, int limit, boolean withVectors, long snapshot, long afterMost, long afterLeast) {
+        RequestChecks.count(limit, maxBatchPoints);
+        scroll.wrapAndApplyHeader(buffer, 0, header).pageSize(limit).withVectors(flag(withVectors));
+        scroll.moment(snapshot).fromStart(flag(snapshot == -1));
+        scroll.after().most(afterMost).least(afterLeast);
+        return encoded(scroll.limit()).in(collection);
+    }
+
+    @HotPath
+    ClientRequest readChanges(int group, long fromIndex) {
+        readChanges.wrapAndApplyHeader(buffer, 0, header).fromIndex(fromIndex).maxBytes(ChangeFeed.PAGE_BYTES);
+        return encoded(readChanges.limit()).toGroup(group).toNode(RequestSlot.ANY_NODE);
+    }
+
+    ClientRequest createCollection(String name, int dimension, Metric metric) {
+        var encoder = new CreateCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.dimension(dimension).metric(metric).elementType(ElementType.FLOAT32);
+        return encoded(encoder.name(name).limit());
+    }
+
+    ClientRequest dropCollection(CollectionInfo collection) {
+        var encoder = new DropCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return encoded(encoder.limit()).in(collection);
+    }
+
+    ClientRequest renameCollection(CollectionInfo collection, String name) {
+        var encoder = new RenameCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.name(Objects.requireNonNull(name, "name"));
+        return encoded(encoder.limit()).in(collection);
+    }
+
+    ClientRequest listCollections() {
+        var encoder = new ListCollectionsEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return encoded(encoder.limit());
+    }
+
+    ClientRequest status(int group) {
+        var encoder = new StatusEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return encoded(encoder.limit()).toGroup(group);
+    }
+
+    /** Encodes a request to add a node, or to remove it if the endpoint is empty. */
+    ClientRequest changeNode(int nodeId, String endpoint, boolean isForced) {
+        var encoder = new ChangeNodeEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.nodeId(nodeId).isForced(flag(isForced)).endpoint(endpoint);
+        return encoded(encoder.limit());
+    }
+
+    ClientRequest moveShard(int shard, int destination) {
+        var encoder = new MoveShardEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return encoded(encoder.shard(shard).destination(destination).limit());
+    }
+
+    ClientRequest rebalance(RebalanceWish action) {
+        var encoder = new RebalanceRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return encoded(encoder.wish(action).limit());
+    }
+
+    ClientRequest changePlacement(PlacementWish action, int group, int fromNodeId, int toNodeId) {
+        var encoder = new ChangePlacementEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.wish(action).groupId(group).fromNodeId(fromNodeId).toNodeId(toNodeId);
+        return encoded(encoder.limit());
+    }
+
+    ClientRequest placementQuery() {
+        var encoder = new PlacementQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return encoded(encoder.limit());
+    }
+
+    /** Restores a request from its frame. Not for at-least reads, whose frames hold only one group's position. */
+    ClientRequest restore(DirectBuffer frame, CollectionInfo collection) {
+        buffer.putBytes(0, frame, 0, frame.capacity());
+        view.tryWrap(buffer, 0, frame.capacity());
+        boolean isLocal = view.consistency() == io.grape.codecs.sbe.Consistency.LOCAL;
+        return encoded(frame.capacity()).in(collection).at(isLocal ? Consistency.LOCAL : Consistency.LINEARIZABLE);
+    }
+
+    /** Sets a read's consistency level. Linearizable reads, the default, go to the leader and others to any replica. */
+    @HotPath
+    ClientRequest at(Consistency level) {
+        consistency = Objects.requireNonNull(level, "consistency");
+        if (view.has(RequestField.CONSISTENCY)) {
+            short value = encode(level).value();
+            buffer.putByte(operation().offsetOf(RequestField.CONSISTENCY), (byte) value);
+        }
+        return toNode(level.kind() == Consistency.Kind.LINEARIZABLE ? RequestSlot.LEADER : RequestSlot.ANY_NODE);
+    }
+
+    /** Makes a single-group read wait for a log index, without allocating a {@link Consistency}. */
+    @HotPath
+    ClientRequest atLeast(long index) {
+        minPosition = index;
+        return at(AT_LEAST);
+    }
+
+    /** Sets the recipient: a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}. Call it after {@link #at}. */
+    ClientRequest toNode(int node) {
+        target = node;
+        return this;
+    }
+
+    /** Sends the request to one group, regardless of the operation's routing rule. */
+    ClientRequest toGroup(int group) {
+        groupId = group;
+        return this;
+    }
+
+    RequestView view() {
+        return view;
+    }
+
+    Operation operation() {
+        return view.operation();
+    }
+
+    boolean isWrite() {
+        return operation().kind() == Operation.Kind.WRITE;
+    }
+
+    CollectionInfo collection() {
+        return Objects.requireNonNull(collection, "collection");
+    }
+
+    Consistency consistency() {
+        return consistency;
+    }
+
+    int target() {
+        return target;
+    }
+
+    int groupId() {
+        return groupId;
+    }
+
+    /**
+     * Writes the frame for one group and returns its length.
+     *
+     * @param owners the owning group of each point, to write only this group's points; null to write the whole request
+     */
+    @HotPath
+    int writeTo(MutableDirectBuffer out, int group, long tableEpoch, int @Nullable [] owners) {
+        RequestFields.putLong(buffer, RequestField.TABLE_EPOCH, tableEpoch);
+        RequestFields.putLong(buffer, RequestField.MIN_POSITION, Math.max(minPosition, consistency.minPosition(group)));
+        if (owners != null) {
+            return writePoints(out, group, owners);
+        }
+        out.putBytes(0, buffer, 0, view.length());
+        return view.length();
+    }
+
+    private int writePoints(MutableDirectBuffer out, int group, int[] owners) {
+        int groupHeader = MessageHeaderEncoder.ENCODED_LENGTH
+                + buffer.getChar(MessageHeaderEncoder.blockLengthEncodingOffset(), ORDER);
+        int entryLength = buffer.getChar(groupHeader + GroupSizeEncodingEncoder.blockLengthEncodingOffset(), ORDER);
+        int entries = groupHeader + GroupSizeEncodingEncoder.ENCODED_LENGTH;
+        out.putBytes(0, buffer, 0, entries);
+        int end = copyOwned(entries, out, entries, group, owners, point -> entryLength);
+        int points = (end - entries) / entryLength;
+        out.putShort(groupHeader + GroupSizeEncodingEncoder.numInGroupEncodingOffset(), (short) points, ORDER);
+
+        int from = entries + owners.length * entryLength;
+        for (IntUnaryOperator lengthOfPoint : perPointData(entries, entryLength)) {
+            int data = end + Integer.BYTES;
+            end = copyOwned(from + Integer.BYTES, out, data, group, owners, lengthOfPoint);
+            out.putInt(data - Integer.BYTES, end - data, ORDER);
+            from += Integer.BYTES + buffer.getInt(from, ORDER);
+        }
+        // Any remaining fields apply to all points.
+        out.putBytes(end, buffer, from, view.length() - from);
+        return end + view.length() - from;
+    }
+
+    /** Returns, for each variable-length field that concatenates a value per point, a function from point to length in bytes. */
+    private List<IntUnaryOperator> perPointData(int entries, int entryLength) {
+        if (operation() != Operation.UPSERT) {
+            return List.of();
+        }
+        int vectorLength = collection().dimension() * Float.BYTES;
+        int payloadLengths = entries + UpsertEncoder.PointsEncoder.payloadLengthEncodingOffset();
+        return List.of(point -> vectorLength, point -> buffer.getInt(payloadLengths + point * entryLength, ORDER));
+    }
+
+    /** Copies the values of the group's points out of consecutive per-point values, and returns the end offset in {@code out}. */
+    private int copyOwned(
+            int from, MutableDirectBuffer out, int to, int group, int[] owners, IntUnaryOperator lengthOfPoint) {
+        for (int point = 0; point < owners.length; point++) {
+            int length = lengthOfPoint.applyAsInt(point);
+            if (owners[point] == group) {
+                out.putBytes(to, buffer, from, length);
+                to += length;
+            }
+            from += length;
+        }
+        return to;
+    }
+
+    /** Completes the frame and resets the routing arguments. */
+    @HotPath
+    private ClientRequest encoded(int length) {
+        view.tryWrap(buffer, 0, length);
+        collection = null;
+        minPosition = 0;
+        groupId = NO_GROUP;
+        return at(Consistency.LINEARIZABLE);
+    }
+
+    @HotPath
+    private ClientRequest in(CollectionInfo info) {
+        collection = info;
+        RequestFields.putInt(buffer, RequestField.COLLECTION_ID, info.id());
+        return this;
+    }
+
+    @HotPath
+    private int putQuery(int offset, float[] query, CollectionInfo info) {
+        RequestChecks.dimension("The query", query.length, info);
+        for (int i = 0; i < query.length; i++) {
+            buffer.putFloat(offset + i * Float.BYTES, query[i], ORDER);
+        }
+        return offset + query.length * Float.BYTES;
+    }
+
+    private static BooleanType flag(boolean value) {
+        return value ? BooleanType.TRUE : BooleanType.FALSE;
+    }
+
+    private static io.grape.codecs.sbe.Consistency encode(Consistency consistency) {
+        return switch (consistency.kind()) {
+            case LINEARIZABLE -> io.grape.codecs.sbe.Consistency.LINEARIZABLE;
+            case AT_LEAST_POSITION -> io.grape.codecs.sbe.Consistency.AT_LEAST_POSITION;
+            case LOCAL -> io.grape.codecs.sbe.Consistency.LOCAL;
+        };
+    }
+}

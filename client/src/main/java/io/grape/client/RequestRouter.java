@@ -1,0 +1,219 @@
+package io.grape.client;
+
+import io.grape.client.session.ClientCore;
+import io.grape.client.session.ReplyHandler;
+import io.grape.client.session.RequestSlot;
+import io.grape.client.session.SlotRoute;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.Operation;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardTable;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes every request of the blocking, future and callback APIs according to its {@link Operation} descriptor.
+ *
+ * <p>A request for one group is submitted directly, without allocating. All others go through {@link ScatterGather}. Thread-safe.
+ */
+final class RequestRouter {
+    static final int METADATA_GROUP = 0;
+
+    private static final int MAX_POOLED_REQUESTS = 128;
+
+    private final ClientCore core;
+    private final boolean mayWait;
+    private final long timeoutNs;
+    private final Queue<ClientRequest> pool = new ManyToManyConcurrentArrayQueue<>(MAX_POOLED_REQUESTS);
+
+    /** Prevents a deadlock between callers that each hold some slots and wait for more. */
+    private final ReentrantLock multiSlotLock = new ReentrantLock();
+
+    /**
+     * @param mayWait whether callers wait for free request slots
+     * @param timeoutNs the limit on that wait and, separately, on each request
+     */
+    RequestRouter(ClientCore core, boolean mayWait, long timeoutNs) {
+        this.core = core;
+        this.mayWait = mayWait;
+        this.timeoutNs = timeoutNs;
+    }
+
+    /** Returns an empty request. The caller must not use it after passing it back to this router. */
+    ClientRequest request() {
+        ClientRequest pooled = pool.poll();
+        return (pooled == null ? new ClientRequest() : pooled).limits(core.maxBatchPoints(), core.maxMessageLength());
+    }
+
+    void recycle(ClientRequest request) {
+        pool.offer(request);
+    }
+
+    /** Returns the latest known shard table. */
+    ShardTable table() {
+        ShardTable table = core.table();
+        if (table == null) {
+            throw new GrapeException(ErrorCode.NOT_OWNER, "The shard table has not been received yet. Retry shortly.");
+        }
+        return table;
+    }
+
+    /** Returns the ids of all groups except the metadata group, in ascending order. */
+    static IntStream dataGroups(ShardTable table) {
+        return table.groups().stream().mapToInt(ShardGroup::groupId).filter(group -> group != METADATA_GROUP);
+    }
+
+    /** Sends a request and returns its decoded reply. Requires a router that may wait. */
+    <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
+        FutureReply<T> reply = new FutureReply<>(request.operation().replyTemplateId(), decoder);
+        send(request, reply);
+        return reply;
+    }
+
+    /** Sends a read to the group that the selector picks for each attempt. Requires a router that may wait. */
+    <T> CompletableFuture<T> call(
+            ClientRequest request, ScatterGather.GroupSelector selector, FutureReply.Decoder<T> decoder) {
+        FutureReply<T> reply = new FutureReply<>(request.operation().replyTemplateId(), decoder);
+        new ScatterGather(core, this, request, selector, reply, timeoutNs).start();
+        return reply;
+    }
+
+    /** Sends a write with a caller-assigned sequence number. Such a write is never split. */
+    CompletableFuture<WriteResult> callSequenced(ClientRequest request, long sequence) {
+        ShardTable table = table();
+        int group = SlotRoute.ownerOfAll(request.view(), table);
+        if (group == SlotRoute.SEVERAL) {
+            throw new GrapeException(
+                    ErrorCode.NOT_OWNER,
+                    "The points belong to several groups, but a sequenced write must go to one. Split them by group.");
+        }
+        var reply = new FutureReply<WriteResult>(request.operation().replyTemplateId(), ReplyDecoder::write);
+        RequestSlot slot = core.acquire(timeoutNs);
+        int length = request.writeTo(slot.buffer(), group, table.epoch(), null);
+        recycle(request);
+        core.submitWrite(slot, length, group, sequence, reply, timeoutNs);
+        return reply;
+    }
+
+    /** Sends a request. Returns false, having sent nothing, if this router may not wait and too few slots are free. */
+    @HotPath
+    boolean send(ClientRequest request, ReplyHandler handler) {
+        ShardTable table = table();
+        Operation.Routing routing = request.operation().routing();
+        boolean isRouted = request.groupId() == ClientRequest.NO_GROUP;
+        int group = isRouted ? singleGroup(request, table) : request.groupId();
+        if (isRouted && group == SlotRoute.SEVERAL) {
+            return scatter(request, handler);
+        }
+        RequestSlot slot = acquireSlot(timeoutNs);
+        if (slot != null) {
+            if (isRouted && routing.isSharded()) {
+                // Lets the session call resplit() if the table turns out to be stale.
+                slot.attach(request.collection());
+                slot.requireShards(routing == Operation.Routing.ALL_SHARDS ? table.shardCount() : 0);
+            }
+            int length = request.writeTo(slot.buffer(), group, table.epoch(), null);
+            core.submit(slot, length, request.isWrite(), request.target(), group, handler, timeoutNs);
+        }
+        recycle(request);
+        return slot != null;
+    }
+
+    /** Returns the group that the request can be sent to directly, or {@link SlotRoute#SEVERAL} if it needs scatter-gather. */
+    private static int singleGroup(ClientRequest request, ShardTable table) {
+        // A rerouted at-least read needs the new group's position, which only ScatterGather retains.
+        boolean canReroute = request.consistency().kind() != Consistency.Kind.AT_LEAST_POSITION;
+        // The session verifies shard coverage only for top-k replies.
+        boolean isTopK = request.operation().merge() == Operation.Merge.TOP_K;
+        return switch (request.operation().routing()) {
+            case BY_POINT -> canReroute ? SlotRoute.ownerOfAll(request.view(), table) : SlotRoute.SEVERAL;
+            case ALL_SHARDS -> canReroute && isTopK ? table.soleOwner() : SlotRoute.SEVERAL;
+            case ALL_GROUPS -> SlotRoute.SEVERAL;
+            case METADATA, ANY_GROUP -> METADATA_GROUP;
+            case DATA_GROUP -> throw new IllegalArgumentException(request.operation() + " requires a group");
+        };
+    }
+
+    private boolean scatter(ClientRequest request, ReplyHandler handler) {
+        return new ScatterGather(core, this, request, null, handler, timeoutNs).start();
+    }
+
+    /**
+     * Splits a single-group request again after a migration. Called on the polling thread.
+     *
+     * <p>A write arrives here only after its group has rejected it without effect, so its parts can safely use new sequence numbers.
+     */
+    void resplit(DirectBuffer frame, int target, Object collection, ReplyHandler handler, long remainingNs) {
+        ClientRequest request = request().restore(frame, (CollectionInfo) collection);
+        new ScatterGather(core, this, request.toNode(target), null, handler, remainingNs).scheduleAttempt();
+    }
+
+    @HotPath
+    private @Nullable RequestSlot acquireSlot(long waitNs) {
+        return mayWait ? core.acquire(waitNs) : core.tryAcquire();
+    }
+
+    /**
+     * Acquires all of the slots or none.
+     *
+     * @return null if too few are free and this router may not wait
+     * @throws GrapeException with {@code BACK_PRESSURE} if the wait times out
+     */
+    RequestSlot @Nullable [] acquireSlots(int count) {
+        if (count > core.maxInFlight()) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "The request spans " + count + " groups, but maxInFlight is " + core.maxInFlight()
+                            + ". Increase maxInFlight.");
+        }
+        if (mayWait) {
+            core.letRepeatedGoFirst();
+        }
+        // The lock and the slots share one deadline, so that the waits of queued callers do not add up.
+        long deadlineNs = core.nanoTime() + timeoutNs;
+        // The polling thread never waits for a slot, so it cannot deadlock with callers that do.
+        boolean needsLock = !(mayWait && core.isPollingThread());
+        if (needsLock && !tryLock()) {
+            if (mayWait) {
+                throw new GrapeException(ErrorCode.BACK_PRESSURE, "No request slot is free; nothing was sent.");
+            }
+            return null;
+        }
+        RequestSlot[] slots = new RequestSlot[count];
+        int acquired = 0;
+        try {
+            while (acquired < count) {
+                RequestSlot slot = acquireSlot(deadlineNs - core.nanoTime());
+                if (slot == null) {
+                    return null;
+                }
+                slots[acquired++] = slot;
+            }
+            return slots;
+        } finally {
+            for (int i = 0; acquired < count && i < acquired; i++) {
+                core.abandon(slots[i]);
+            }
+            if (needsLock) {
+                multiSlotLock.unlock();
+            }
+        }
+    }
+
+    private boolean tryLock() {
+        try {
+            return multiSlotLock.tryLock(core.isPollingThread() ? 0 : timeoutNs, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
