@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.node.Defect;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that are built wrong are found out: the checks can fail. */
+@Tag("slow")
 class DefectsScenario {
     @ParameterizedTest(name = "{0} breaks {1}")
     @CsvSource({

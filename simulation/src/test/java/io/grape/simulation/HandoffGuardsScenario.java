@@ -12,6 +12,7 @@ import io.grape.simulation.node.Defect;
 import io.grape.simulation.workload.SimClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Each of the seven guards is taken out of whole nodes, the fourth from both sides, and harm is found; the same schedules do none
  * where all guards are in place.
  */
+@Tag("slow")
 class HandoffGuardsScenario {
     private static final int SHARDS = 2;
     private static final int GROUPS = 2;

@@ -8,6 +8,7 @@ import io.grape.simulation.fault.TimedFault;
 import io.grape.simulation.workload.SimClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ class HandoffScenario {
 
     @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, {3} hand-offs, {4} seeds")
     @CsvSource({"3, 2, 4, 6, 25", "3, 3, 64, 6, 15", "5, 5, 1024, 8, 6"})
+    @Tag("slow")
     void everyRuleHoldsWhileShardsMove(int nodes, int groups, int shards, int moves, int seeds) {
         Simulation simulation =
                 new Simulation(SimulationConfig.of(nodes).withGroups(groups).withMoves(moves, shards));

@@ -11,6 +11,7 @@ import io.grape.simulation.workload.SimClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * At every numbered step of a hand-off, as soon as it stands in a log and as soon as a replica has applied it, the power of each
  * who takes part is cut: the leaders of source, destination and group 0, whoever proposed the step, and all nodes at once.
  */
+@Tag("slow")
 class HandoffStepsScenario {
     private static final int NODES = 3;
     private static final int GROUPS = 3;

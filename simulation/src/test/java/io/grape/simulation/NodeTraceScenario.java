@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code -Dgrape.raft.traceSeeds=n} looks at more seeds of each kind.
  */
+@Tag("slow")
 class NodeTraceScenario {
     private static final int MOST_EVENTS = 350;
     private static final int DATA_GROUP = 1;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the leader of group 0, whoever saw the step first, and all nodes at once. {@code -Dgrape.simulation.steps=all} tries every
  * victim at every step; else they take turns.
  */
+@Tag("slow")
 class ReplicaStepsScenario {
     private static final boolean IS_WHOLE = "all".equals(System.getProperty("grape.simulation.steps"));
     private static final int SHARDS = 4;

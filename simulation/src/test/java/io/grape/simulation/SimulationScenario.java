@@ -3,6 +3,7 @@ package io.grape.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.fault.FaultScript;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ class SimulationScenario {
 
     @ParameterizedTest(name = "nodes={0}, data groups={1}, {2} seeds")
     @CsvSource({"3, 1, 40", "5, 1, 10", "3, 3, 15"})
+    @Tag("slow")
     void everyRuleHoldsUnderSeededFaults(int nodes, int groups, int seeds) {
         Simulation simulation = new Simulation(SimulationConfig.of(nodes).withGroups(groups));
         RunCounts total = RunCounts.ZERO;

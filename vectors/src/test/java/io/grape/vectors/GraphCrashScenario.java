@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * next one goes on from what is left. After each death the points are those of the last checkpoint, every answer through the
  * graph is right, and nearly all of the nearest are found, before anything is linked again and after.
  */
+@Tag("slow")
 class GraphCrashScenario {
     static final int DIMENSION = 8;
     private static final int DEATHS = 2;

@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -23,6 +24,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * The tests of kernels, codes and graphs at the other widths: the width is fixed when a JVM starts, so each has a
  * process of its own. One that the machine lacks is computed lane by lane, which tests our loops and not what a compiler makes of them.
  */
+@Tag("slow")
 class VectorWidthsTest {
     private static final String DONE = "@done ";
 

@@ -17,12 +17,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Puts each of these bugs back, one at a time, and asks whether the test of its row notices. The method that keeps the rule gets another
  * body before its class is loaded, in a loader of its own: what is shipped has no switch.
  */
+@Tag("slow")
 class InjectedStorageBugsScenario {
     /** A bug, and the row of its pitfall. */
     private enum Bug {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The moments are counted in acknowledged writes, so a run with the same seed kills at the same counts; what the
  * machine does meanwhile is not under the seed. {@code -Dgrape.seed=N} repeats a run.
  */
+@Tag("slow")
 class KillEachNodeSystemTest {
     private static final int KILLS = 10;
     private static final int WRITES_PER_SECOND = 500;

@@ -35,6 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,6 +139,7 @@ class ReplicasSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void oneNodeGrowsToThreeAndToFiveAndShrinksAgainUnderAWriter() throws InterruptedException {
         for (int node = 0; node < 5; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));

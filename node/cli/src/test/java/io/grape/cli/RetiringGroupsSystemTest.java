@@ -33,10 +33,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards follow the groups that come and go with their nodes, while a client writes: real nodes in one process. */
+@Tag("slow")
 class RetiringGroupsSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int POINTS = 200;

@@ -13,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes on loopback. Shards are handed from one group to another while writes go on, and whoever leads the source, the
  * destination or group 0 is killed with SIGKILL in the middle.
  */
+@Tag("slow")
 class ShardMovesUnderKillsSystemTest {
     private static final int MOVED = 6;
     private static final int WRITES_PER_SECOND = 300;

@@ -12,12 +12,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is told to stop soon after its start applies entries in a JVM that is shutting down. Found by chaos, seed 2. */
 @Timeout(120)
+@Tag("slow")
 class EarlyStopTest {
     private static final String MADE = "the store was made";
     private static final long BUDGET_BYTES = 64L << 20;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -272,6 +273,7 @@ class ClusterScenario {
 
     @Test
     @DisplayName("long run: a day without a fault")
+    @Tag("slow")
     void aLeaderStaysForASimulatedDay() {
         // The timing of a node by default. A step is a heartbeat's interval, so a day is 1,728,000 of them.
         RaftTiming usual = new RaftTiming(400 * SimCluster.MS, 50 * SimCluster.MS, 20 * SimCluster.MS, 4);

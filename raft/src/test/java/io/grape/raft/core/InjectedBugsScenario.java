@@ -10,9 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Puts every known bug back, one at a time, and asks who notices: the test of its row, and the seeded schedules. */
+@Tag("slow")
 class InjectedBugsScenario {
     private static final List<Supplier<PitfallTests>> PITFALL_TESTS = List.of(
             RaftPitfallsTest::new,

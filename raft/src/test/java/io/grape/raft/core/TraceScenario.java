@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Dgrape.raft.traceSeeds=n} looks at more seeds of each schedule; {@code -Dgrape.raft.traceDirectory=d} keeps the
  * modules, for a run by hand.
  */
+@Tag("slow")
 class TraceScenario {
     private static final long MS = SimCluster.MS;
     private static final RaftTiming TIMING = new RaftTiming(100 * MS, 40 * MS, 30 * MS, 4);

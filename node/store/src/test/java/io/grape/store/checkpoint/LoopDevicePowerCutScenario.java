@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * a power cut would leave of everything, journal, stores, id maps and checkpoints. Needs the right to mount; without it
  * nothing is tested here.
  */
+@Tag("slow")
 class LoopDevicePowerCutScenario {
     private static final int DISK_MIB = 96;
 
