@@ -191,10 +191,7 @@ final class Assembly {
     }
 
     private GroupStatus assemble() {
-        DataDirectory data = keep(DataDirectory.open(
-                config.dataDirectory(),
-                config.nodeId(),
-                new DataDirectory.Shape(config.groups().shards(), config.groupCount())));
+        DataDirectory data = openDataDirectory();
         // Sockets and the driver need nothing of the disk, and clients wait for both.
         OpeningStreams streams = keep(OpeningStreams.begin(
                 "grape-" + config.nodeId() + "-open-streams", this::openTransport));
@@ -208,8 +205,7 @@ final class Assembly {
         NodeTransport transport = streams.await();
         driverDirectory = transport.aeronDirectory();
         InboundRing inbound = new InboundRing(INBOUND_SLOTS, INBOUND_ARENA_BYTES);
-        OneToOneRingBuffer queries = new OneToOneRingBuffer(
-                new UnsafeBuffer(ByteBuffer.allocateDirect(QUERY_RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
+        OneToOneRingBuffer queries = newQueryRing();
         keep(stores).started(() -> groupCheckpoints.forEach(GroupCheckpoints::verifyInBackground));
         ForceAgent force = new ForceAgent(journal, clock::nanoTime, instruments.forceListener());
         ClusterNodes nodes = clusterNodes(parts.getFirst());
@@ -225,7 +221,7 @@ final class Assembly {
         HostedGroups groups = hosted(parts, table);
         SessionManager sessions = new SessionManager(
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
-        UpkeepParts upkeep = UpkeepParts.of(config.nodeId(), config.timing().heartbeatMs(), config.operation().balance(), watched(groups, table), clock);
+        UpkeepParts upkeep = createMonitoring(groups, table);
         RequestScope scope = scope(journal, parts, upkeep.upkeep());
         ClusterState cluster = clusterState(parts.getFirst());
         Proposals local = Proposals.into(inbound);
@@ -237,10 +233,7 @@ final class Assembly {
         ProgressTimer progress = instruments.progress(views(parts, table), table.visited(), groups::serves);
         NodeThreads waiting = waiting(transport, consensus, journal, force);
         waiting.queryWhen(() -> queries.size() > 0);
-        stores.builders().forEach(builder -> run(builder, NodeThreads.index(parts.size())));
-        run(
-                NodeThreads.together(upkeep.agent().roleName(), List.of(upkeep.agent(), instruments.budget().disk())),
-                NodeThreads.upkeep(upkeep.agent()::isWalking, parts.size()));
+        startBackgroundThreads(stores, upkeep, parts.size());
         run(force, waiting.force());
         run(GroupParts.applySide(parts, table, clock), waiting.apply());
         QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
@@ -263,8 +256,28 @@ final class Assembly {
         return consensus.status();
     }
 
-    private UpkeepParts.Watched watched(HostedGroups groups, GroupTable table) {
-        return new UpkeepParts.Watched(groups, table::leaderChanges, digests, new ForegroundLatency(instruments.requests()), threads::get);
+    private DataDirectory openDataDirectory() {
+        return keep(DataDirectory.open(
+                config.dataDirectory(),
+                config.nodeId(),
+                new DataDirectory.Shape(config.groups().shards(), config.groupCount())));
+    }
+
+    private static OneToOneRingBuffer newQueryRing() {
+        return new OneToOneRingBuffer(
+                new UnsafeBuffer(ByteBuffer.allocateDirect(QUERY_RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
+    }
+
+    private void startBackgroundThreads(CollectionStores stores, UpkeepParts upkeep, int groupCount) {
+        stores.builders().forEach(builder -> run(builder, NodeThreads.index(groupCount)));
+        run(
+                NodeThreads.together(upkeep.agent().roleName(), List.of(upkeep.agent(), instruments.budget().disk())),
+                NodeThreads.upkeep(upkeep.agent()::isWalking, groupCount));
+    }
+
+    private UpkeepParts createMonitoring(HostedGroups groups, GroupTable table) {
+        UpkeepParts.Watched watched = new UpkeepParts.Watched(groups, table::leaderChanges, digests, new ForegroundLatency(instruments.requests()), threads::get);
+        return UpkeepParts.of(config.nodeId(), config.timing().heartbeatMs(), config.operation().balance(), watched, clock);
     }
 
     private NodeThreads waiting(NodeTransport transport, ConsensusAgent consensus, Journal journal, ForceAgent force) {
