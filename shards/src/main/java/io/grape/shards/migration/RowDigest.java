@@ -23,7 +23,7 @@ public final class RowDigest {
     private long rowHigh;
     private long rowLow;
 
-    /** Begins a row. {@link #bytes} and {@link #add} or {@link #remove} follow. */
+    /** Begins a row. {@link #bytes} and {@link #add} follow. */
     @HotPath
     public RowDigest row(int collectionId, long idMost, long idLeast, long version) {
         rowHigh = HIGH_START;

@@ -58,7 +58,7 @@ final class EventList {
         return isCall(event) ? operation.invokedAt() : operation.returnedAt();
     }
 
-    /** Returns the first event, or {@link #end()}. */
+    /** Returns the first event, or the sentinel if the list is empty. */
     int first() {
         return next[head];
     }

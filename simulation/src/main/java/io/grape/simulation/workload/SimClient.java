@@ -50,7 +50,6 @@ public final class SimClient {
     private static final long TIMEOUT_NS = 1_500 * MS;
     private static final long MAX_THINK_NS = 25 * MS;
 
-    private final int address;
     private final long clientId;
     private final NanoClock world;
     private final SplittableRandom random;
@@ -88,7 +87,6 @@ public final class SimClient {
             HistoryRecorder history,
             WorkloadListener listener,
             SplittableRandom random) {
-        this.address = address;
         this.clientId = address;
         this.world = world;
         this.random = random;
