@@ -10,7 +10,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.shards.ShardCover;
-import io.grape.transport.Polling;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
