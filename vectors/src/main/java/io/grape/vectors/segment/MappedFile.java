@@ -116,7 +116,7 @@ public final class MappedFile implements AutoCloseable {
         return memory;
     }
 
-    /** Where the file begins in {@link AddressSpace#ALL}. */
+    /** Where the file begins in {@code AddressSpace.ALL}. */
     public long address() {
         return memory.address();
     }
