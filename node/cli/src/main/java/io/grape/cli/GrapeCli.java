@@ -29,7 +29,6 @@ import picocli.CommandLine.Spec;
         description = "A replicated, sharded vector store for the JVM.",
         subcommands = {
             ServeCommand.class,
-            TrainCommand.class,
             DemoCommand.class,
             StatusCommand.class,
             TopCommand.class,
@@ -48,6 +47,7 @@ import picocli.CommandLine.Spec;
             RestoreCommand.class,
             KeysCommand.class,
             ConvertCommand.class,
+            TrainCommand.class,
             CompletionCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",

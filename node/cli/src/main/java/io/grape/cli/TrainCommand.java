@@ -31,11 +31,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code grape train}: three nodes in one process go through what a node does in its first minutes: a start, writes that are replicated, searches,
- * a fourth node that joins and leaves, its pages; then a start from a checkpoint. So the JVM can record which classes that takes ({@code
- * -XX:AOTCacheOutput}). The launcher runs it after a build.
+ * {@code grape aot-cache}: runs a short workload on a temporary in-process cluster while the JVM records the classes it
+ * loads. The launcher enables the recording with {@code -XX:AOTCacheOutput}.
  */
-@Command(name = "train", hidden = true, description = "Lets the JVM record what the start of a node needs.")
+@Command(
+        name = "aot-cache",
+        mixinStandardHelpOptions = true,
+        description = "Records a JVM class cache that shortens startup. Optional; run it again after an upgrade.",
+        footer = {"%nExamples:", "  grape aot-cache"})
 final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int DIMENSION = 100;
@@ -54,7 +57,7 @@ final class TrainCommand implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    @Option(names = "--scratch", paramLabel = "DIR", description = "Where the nodes live for a while")
+    @Option(names = "--scratch", paramLabel = "DIR", description = "Directory for temporary node data")
     private @Nullable Path parent;
 
     @Override

@@ -80,6 +80,18 @@ class LauncherTest {
     }
 
     @Test
+    void aotCacheIsRecordedOnRequestAndDiscardedByTheNextBuild() throws Exception {
+        Path cache = root.resolve("node/cli/target/launcher/grape.aot");
+        assertThat(launch(root.resolve("grape"), "aot-cache").output()).contains("<-XX:AOTCacheOutput=" + cache + ">");
+
+        Files.createFile(cache);
+        assertThat(launch(root.resolve("grape"), "serve").output()).contains("<-XX:AOTCache=" + cache + ">");
+
+        Files.delete(cache.resolveSibling("built"));
+        assertThat(launch(root.resolve("grape"), "serve").output()).doesNotContain("AOT");
+    }
+
+    @Test
     void simulateBuildsAndRunsTheSimulationModule() throws Exception {
         assertThat(launch(root.resolve("grape"), "simulate").output()).contains("simulation/target/launcher/*:");
         assertThat(builds()).singleElement().asString().contains("-pl simulation -am package");

@@ -13,7 +13,7 @@ class TrainCommandTest {
     void aNodeIsStartedTwiceAndLeavesNothing(@TempDir Path directory) {
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said);
-        assertThat(GrapeCli.run(out, out, "train", "--scratch", directory.toString()))
+        assertThat(GrapeCli.run(out, out, "aot-cache", "--scratch", directory.toString()))
                 .as(said::toString)
                 .isEqualTo(ExitCode.OK);
         assertThat(directory).isEmptyDirectory();
