@@ -35,6 +35,9 @@
         <!-- A fixed timestamp makes the jars reproducible. -->
         <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>25</maven.compiler.release>
+        <maven.compiler.testRelease>25</maven.compiler.testRelease>
+        <!-- The client and its dependencies run inside applications, which may use an older JDK. -->
+        <grape.client.release>21</grape.client.release>
         <grape.root>${maven.multiModuleProjectDirectory}</grape.root>
         <!-- The slow profile clears this. -->
         <excludedGroups>slow</excludedGroups>

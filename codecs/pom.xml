@@ -10,6 +10,9 @@
     </parent>
     <artifactId>grape-codecs</artifactId>
     <name>Grape codecs</name>
+    <properties>
+        <maven.compiler.release>${grape.client.release}</maven.compiler.release>
+    </properties>
     <dependencies>
         <!-- Needed only at compile time, for @HotPath. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>

@@ -10,6 +10,9 @@
     </parent>
     <artifactId>grape-transport</artifactId>
     <name>Grape transport</name>
+    <properties>
+        <maven.compiler.release>${grape.client.release}</maven.compiler.release>
+    </properties>
     <dependencies>
         <!-- Needed only at compile time, for @HotPath. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>

@@ -80,9 +80,10 @@ public final class FreePorts {
      */
     private static boolean reserve(int port) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        try (DatagramSocket _ = new DatagramSocket(address);
+        try (DatagramSocket udp = new DatagramSocket(null);
                 ServerSocket server = new ServerSocket();
                 Socket client = new Socket()) {
+            udp.bind(address);
             server.setReuseAddress(false);
             server.bind(address);
             // Linux wants the option of what waits, too.

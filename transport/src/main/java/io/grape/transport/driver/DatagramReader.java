@@ -1,12 +1,6 @@
 package io.grape.transport.driver;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 import io.grape.platform.HotPath;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,17 +46,13 @@ final class DatagramReader {
 
     private final int descriptor;
     private final UnsafeBuffer sender = new UnsafeBuffer(ByteBuffer.allocateDirect(ADDRESS_LENGTH + Integer.BYTES));
-    private final Long2ObjectCache<InetSocketAddress> senders = new Long2ObjectCache<>(SETS, SENDERS_A_SET, _ -> {});
+    private final Long2ObjectCache<InetSocketAddress> senders = new Long2ObjectCache<>(SETS, SENDERS_A_SET, evicted -> {});
     private long emptyReads;
 
     /** Linked when the first reader is made. */
-    private static final class Libc {
-        @SuppressWarnings("restricted") // it writes to the two buffers only, within their lengths
-        static final MethodHandle RECVFROM = Linker.nativeLinker()
-                .downcallHandle(
-                        Linker.nativeLinker().defaultLookup().findOrThrow("recvfrom"),
-                        FunctionDescriptor.of(
-                                JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG));
+    private static final class Functions {
+        static final MethodHandle RECVFROM =
+                Libc.link("recvfrom", long.class, int.class, long.class, long.class, int.class, long.class, long.class);
     }
 
     private DatagramReader(int descriptor) {
@@ -73,8 +63,7 @@ final class DatagramReader {
     static boolean isAvailable() {
         Module ours = DatagramReader.class.getModule();
         return "Linux".equals(System.getProperty("os.name"))
-                && ValueLayout.ADDRESS.byteSize() == Long.BYTES
-                && ours.isNativeAccessEnabled()
+                && Libc.isAvailable()
                 && DatagramChannel.class.getModule().isExported(CHANNELS, ours);
     }
 
@@ -126,7 +115,7 @@ final class DatagramReader {
         sender.putInt(ADDRESS_LENGTH, ADDRESS_LENGTH);
         try {
             return (long)
-                    Libc.RECVFROM.invokeExact(descriptor, address, capacity, MSG_DONTWAIT, from, from + ADDRESS_LENGTH);
+                    Functions.RECVFROM.invokeExact(descriptor, address, capacity, MSG_DONTWAIT, from, from + ADDRESS_LENGTH);
         } catch (Throwable impossible) {
             throw new IllegalStateException("recvfrom could not be called", impossible);
         }

@@ -73,7 +73,7 @@ final class Doorbell implements AutoCloseable {
     private static void write(Wire wire) throws IOException {
         try {
             wire.pipe.sink().write(wire.signal.clear());
-        } catch (ClosedChannelException _) {
+        } catch (ClosedChannelException ignored) {
             // Nobody waits any more.
         } finally {
             wire.isTaken.set(false);

@@ -25,7 +25,7 @@ final class PacedNaks {
 
     private static final int STREAMS_A_SET = 4;
 
-    private final Long2ObjectCache<Gap> gaps = new Long2ObjectCache<>(SETS, STREAMS_A_SET, _ -> {});
+    private final Long2ObjectCache<Gap> gaps = new Long2ObjectCache<>(SETS, STREAMS_A_SET, evicted -> {});
 
     /** The first gap of a stream. */
     private static final class Gap {

@@ -56,7 +56,7 @@ final class PacedRetransmits extends UnicastFlowControl {
 
     /** Gives one to each publication of a driver that is about to start, in place of the driver's own wait between two copies. */
     static void installIn(MediaDriver.Context context) {
-        context.unicastFlowControlSupplier((_, _, _) -> new PacedRetransmits(context.nanoClock()))
+        context.unicastFlowControlSupplier((channel, streamId, registrationId) -> new PacedRetransmits(context.nanoClock()))
                 .retransmitUnicastLingerNs(0)
                 .nakUnicastRetryDelayRatio(Math.ceilDiv(NAK_AGAIN_NS, context.nakUnicastDelayNs()));
     }

@@ -1,12 +1,7 @@
 package io.grape.transport.driver;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 import io.grape.platform.HotPath;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -22,11 +17,8 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
     private static final int SOL_UDP = 17;
     private static final int UDP_SEGMENT = 103;
 
-    @SuppressWarnings("restricted") // it reads four bytes of a buffer of ours
-    private static final MethodHandle SETSOCKOPT = Linker.nativeLinker()
-            .downcallHandle(
-                    Linker.nativeLinker().defaultLookup().findOrThrow("setsockopt"),
-                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT));
+    private static final MethodHandle SETSOCKOPT =
+            Libc.link("setsockopt", int.class, int.class, int.class, int.class, long.class, int.class);
 
     private final DatagramChannel socket;
     private final int descriptor;
