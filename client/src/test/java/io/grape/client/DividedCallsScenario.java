@@ -3,6 +3,7 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.grape.client.GroupFrames.Found;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -10,6 +11,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.shards.ShardCover;
+import io.grape.transport.Polling;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -332,5 +335,27 @@ class DividedCallsScenario extends ClientFixture {
         assertThat(outcomes.lines)
                 .extracting(line -> line.substring(0, line.indexOf(' ')))
                 .containsExactly("TIMED_OUT", "CLIENT_CLOSED");
+    }
+
+    @Test
+    void singleGroupCallbacksDoNotAllocateOnTheCallingThread() {
+        cluster.script = FakeNode::acknowledge;
+        startNodes(1);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        PointBatch batch = batch(1, 2);
+        float[] query = {1, 2};
+        Heard outcomes = new Heard();
+        long minAllocated = Long.MAX_VALUE;
+        try (GrapeClient client = GrapeClient.connect(patient().maxInFlight(64).build())) {
+            CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
+            for (int i = 0; i < 32; i++) {
+                long before = threads.getCurrentThreadAllocatedBytes();
+                boolean isSent = callbacks.upsert(WORDS, batch, outcomes)
+                        && callbacks.search(WORDS, query, 1, Consistency.LOCAL, outcomes);
+                minAllocated = Math.min(minAllocated, threads.getCurrentThreadAllocatedBytes() - before);
+                assertThat(isSent).isTrue();
+            }
+        }
+        assertThat(minAllocated).isZero();
     }
 }

@@ -173,17 +173,7 @@ public final class Channels {
 
     /** Looks only at names and literals, because a look-up could block the caller. */
     private static boolean isLoopback(String host) {
-        if (host.equals("localhost")) {
-            return true;
-        }
-        if (host.isEmpty() || !(host.startsWith("127.") || host.equals("::1"))) {
-            return false;
-        }
-        try {
-            return InetAddress.ofLiteral(host).isLoopbackAddress();
-        } catch (IllegalArgumentException notALiteral) {
-            return false;
-        }
+        return host.equals("localhost") || host.equals("::1") || host.matches("127(\\.\\d{1,3}){1,3}");
     }
 
     /**
