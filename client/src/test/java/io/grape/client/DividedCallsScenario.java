@@ -11,7 +11,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.shards.ShardCover;
-import io.grape.transport.Polling;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.time.Duration;
