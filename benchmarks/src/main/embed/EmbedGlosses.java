@@ -15,11 +15,13 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Embeds the glosses of WordNet with all-MiniLM-L6-v2: {@code EmbedGlosses DICT OUT ROWS}. Appends raw little-endian float32
- * rows of 384 components to OUT until it has ROWS of them, beginning where an earlier run ended. Launched from its source
- * by {@code grape bench embed}, because its libraries weigh 200 MB and nothing else needs them.
+ * Embeds the WordNet glosses with all-MiniLM-L6-v2. Usage: {@code EmbedGlosses DICT OUT ROWS}.
  *
- * <p>Glosses that repeat are taken once, in an order shuffled with a fixed seed, so that the first rows are a sample of all.
+ * <p>Appends 384-dimensional little-endian float32 vectors to OUT until it contains ROWS vectors, resuming any
+ * earlier run. Glosses are deduplicated and shuffled with a fixed seed, so any prefix of the output is a random
+ * sample.
+ *
+ * <p>{@code grape bench embed} runs this class from source to keep its 200 MB of dependencies out of the build.
  */
 final class EmbedGlosses {
     private static final int DIMENSION = 384;
@@ -36,17 +38,17 @@ final class EmbedGlosses {
         try (FileChannel file = FileChannel.open(out, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             int row = (int) (file.size() / (DIMENSION * Float.BYTES));
             file.position((long) row * DIMENSION * Float.BYTES);
-            long begun = System.nanoTime();
+            long startNs = System.nanoTime();
             int first = row;
             while (row < rows) {
                 int end = Math.min(rows, row + BATCH);
                 append(file, model, glosses.subList(row, end));
                 row = end;
-                double seconds = (System.nanoTime() - begun) / 1e9;
+                double seconds = (System.nanoTime() - startNs) / 1e9;
                 System.out.printf("%d of %d rows, %.0f rows/s%n", row, rows, (row - first) / seconds);
             }
         }
-        // The tokenizer's threads are no daemons.
+        // The tokenizer starts non-daemon threads.
         System.exit(0);
     }
 

@@ -2,7 +2,10 @@ package io.grape.benchmarks.replication;
 
 import java.io.Serializable;
 
-/** What a client asks a member of SOFAJRaft to append; the answer is whether it was committed, or who leads. */
+/**
+ * RPC request to append an entry to the SOFAJRaft log. The response is an empty string on commit, or an error
+ * message.
+ */
 final class JraftEntry implements Serializable {
     private static final long serialVersionUID = 1L;
 

@@ -9,22 +9,22 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 
-/** SOFAJRaft: an entry is a request to the leader, over its own RPC, answered once the entry is applied. */
+/** SOFAJRaft client. Sends each entry as an RPC to the leader, which responds after applying it. */
 final class JraftLogClient implements LogClient {
     private static final int CONNECT_ATTEMPTS = 600;
     private static final int ATTEMPT_MS = 200;
     private static final int TIMEOUT_MS = 10_000;
 
-    private final Outcomes outcomes;
+    private final CommitListener listener;
     private final CliClientServiceImpl rpc = new CliClientServiceImpl();
     private final Endpoint leader;
-    private final ConcurrentLinkedQueue<Answer> answers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Response> responses = new ConcurrentLinkedQueue<>();
     private int entryBytes = Long.BYTES;
 
-    private record Answer(long correlation, String refusal) {}
+    private record Response(long correlationId, String error) {}
 
-    JraftLogClient(String endpoints, Outcomes outcomes) throws InterruptedException {
-        this.outcomes = outcomes;
+    JraftLogClient(String endpoints, CommitListener listener) throws InterruptedException {
+        this.listener = listener;
         rpc.init(new CliOptions());
         RouteTable.getInstance().updateConfiguration(JraftMember.GROUP, endpoints);
         leader = awaitLeader().getEndpoint();
@@ -38,34 +38,34 @@ final class JraftLogClient implements LogClient {
                         .isOk()) {
                     return RouteTable.getInstance().selectLeader(JraftMember.GROUP);
                 }
-            } catch (TimeoutException again) {
+            } catch (TimeoutException ex) {
                 continue;
             }
-            // Before anything is measured: who has no leader yet says so at once, and offers nothing to wait on.
+            // The call fails immediately while there is no leader, so poll. This happens before measurement starts.
             Thread.sleep(ATTEMPT_MS);
         }
-        throw new IllegalStateException("nobody leads");
+        throw new IllegalStateException("no leader elected after " + CONNECT_ATTEMPTS + " attempts");
     }
 
     @Override
-    public void entryBytes(int bytes) {
+    public void setEntryBytes(int bytes) {
         entryBytes = Math.max(Long.BYTES, bytes);
     }
 
     @Override
-    public boolean offer(long correlation) {
+    public boolean offer(long correlationId) {
         try {
             rpc.getRpcClient()
                     .invokeAsync(
                             leader,
                             new JraftEntry(new byte[entryBytes]),
-                            (result, failure) -> answers.add(new Answer(
-                                    correlation, failure == null ? String.valueOf(result) : failure.toString())),
+                            (result, failure) -> responses.add(new Response(
+                                    correlationId, failure == null ? String.valueOf(result) : failure.toString())),
                             TIMEOUT_MS);
             return true;
-        } catch (RemotingException busy) {
+        } catch (RemotingException ex) {
             return false;
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
             return false;
         }
@@ -74,11 +74,11 @@ final class JraftLogClient implements LogClient {
     @Override
     public int poll() {
         int count = 0;
-        for (Answer answer = answers.poll(); answer != null; answer = answers.poll()) {
-            if (answer.refusal().isEmpty()) {
-                outcomes.committed(answer.correlation());
+        for (Response response = responses.poll(); response != null; response = responses.poll()) {
+            if (response.error().isEmpty()) {
+                listener.onCommit(response.correlationId());
             } else {
-                outcomes.failed(answer.correlation(), answer.refusal());
+                listener.onFailure(response.correlationId(), response.error());
             }
             count++;
         }

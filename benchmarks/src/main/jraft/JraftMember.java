@@ -20,10 +20,10 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * One member process of SOFAJRaft with its own storage (RocksDB) and RPC (Bolt), and a state machine that does nothing; an entry is
- * answered once it is applied. Compiled when it is needed, because its libraries are on no class path of ours.
+ * Runs one SOFAJRaft member with its default storage (RocksDB) and RPC (Bolt) and a no-op state machine. Compiled on
+ * demand, because SOFAJRaft is not a dependency of the build.
  *
- * <p>Arguments: endpoint, endpoints of all, directory, whether it forces.
+ * <p>Arguments: local endpoint, all member endpoints, data directory, whether to fsync.
  */
 final class JraftMember {
     static final String GROUP = "bench";
@@ -41,14 +41,14 @@ final class JraftMember {
         raft.setSync(sync);
         raft.setSyncMeta(sync);
         NodeOptions options = new NodeOptions();
-        options.setFsm(new Counting());
+        options.setFsm(new NoOpStateMachine());
         options.setLogUri(directory.resolve("log").toString());
         options.setRaftMetaUri(directory.resolve("meta").toString());
         options.setInitialConf(members);
         options.setElectionTimeoutMs(ELECTION_TIMEOUT_MS);
         options.setRaftOptions(raft);
         RpcServer server = RaftRpcServerFactory.createRaftRpcServer(self.getEndpoint());
-        Append append = new Append();
+        AppendProcessor append = new AppendProcessor();
         server.registerProcessor(append);
         RaftGroupService service = new RaftGroupService(GROUP, self, options, server);
         append.node = service.start();
@@ -56,8 +56,8 @@ final class JraftMember {
         new CountDownLatch(1).await();
     }
 
-    /** Answers what was committed. */
-    private static final class Counting extends StateMachineAdapter {
+    /** Acknowledges each committed entry. */
+    private static final class NoOpStateMachine extends StateMachineAdapter {
         @Override
         public void onApply(Iterator entries) {
             while (entries.hasNext()) {
@@ -69,8 +69,8 @@ final class JraftMember {
         }
     }
 
-    /** Takes entries of clients. */
-    private static final class Append implements RpcProcessor<JraftEntry> {
+    /** Proposes the entries received from clients. */
+    private static final class AppendProcessor implements RpcProcessor<JraftEntry> {
         private volatile Node node;
 
         @Override

@@ -12,62 +12,64 @@ import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 
-/** Apache Ratis: an entry is a message of its asynchronous client, in order, answered once the entry is applied. */
+/**
+ * Apache Ratis client. Sends entries through the ordered asynchronous API; each is acknowledged after it is applied.
+ */
 final class RatisLogClient implements LogClient {
-    private static final int MOST_IN_FLIGHT = 1_024;
+    private static final int MAX_IN_FLIGHT = 1_024;
     private static final int ATTEMPTS = 600;
-    private static final TimeDuration BETWEEN_ATTEMPTS = TimeDuration.ONE_MILLISECOND.multiply(200);
+    private static final TimeDuration RETRY_INTERVAL = TimeDuration.ONE_MILLISECOND.multiply(200);
 
-    private final Outcomes outcomes;
+    private final CommitListener listener;
     private final RaftClient client;
-    private final ConcurrentLinkedQueue<Answer> answers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Response> responses = new ConcurrentLinkedQueue<>();
     private Message entry = Message.valueOf("first");
     private int inFlight;
 
-    private record Answer(long correlation, RaftClientReply reply, Throwable failure) {}
+    private record Response(long correlationId, RaftClientReply reply, Throwable failure) {}
 
-    RatisLogClient(String endpoints, Outcomes outcomes) throws IOException {
-        this.outcomes = outcomes;
+    RatisLogClient(String endpoints, CommitListener listener) throws IOException {
+        this.listener = listener;
         RaftProperties properties = new RaftProperties();
-        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, MOST_IN_FLIGHT);
+        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, MAX_IN_FLIGHT);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_SECOND.multiply(10));
         client = RaftClient.newBuilder()
                 .setProperties(properties)
                 .setRaftGroup(RatisMember.group(endpoints))
-                .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(ATTEMPTS, BETWEEN_ATTEMPTS))
+                .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(ATTEMPTS, RETRY_INTERVAL))
                 .build();
-        // Before anything is measured: it returns when somebody leads.
+        // Blocks until a leader is elected, so the election is not measured.
         client.io().send(entry);
     }
 
     @Override
-    public void entryBytes(int bytes) {
+    public void setEntryBytes(int bytes) {
         entry = Message.valueOf(ByteString.copyFrom(new byte[bytes]));
     }
 
-    /** With more in flight its client would wait, and answers that have come would not be polled meanwhile. */
+    /** Returns false at the in-flight limit, where the Ratis client would block and delay the polling of responses. */
     @Override
-    public boolean offer(long correlation) {
-        if (inFlight == MOST_IN_FLIGHT) {
+    public boolean offer(long correlationId) {
+        if (inFlight == MAX_IN_FLIGHT) {
             return false;
         }
         inFlight++;
         client.async()
                 .send(entry)
-                .whenComplete((reply, failure) -> answers.add(new Answer(correlation, reply, failure)));
+                .whenComplete((reply, failure) -> responses.add(new Response(correlationId, reply, failure)));
         return true;
     }
 
     @Override
     public int poll() {
         int count = 0;
-        for (Answer answer = answers.poll(); answer != null; answer = answers.poll()) {
-            if (answer.failure() != null) {
-                outcomes.failed(answer.correlation(), answer.failure().toString());
-            } else if (answer.reply().isSuccess()) {
-                outcomes.committed(answer.correlation());
+        for (Response response = responses.poll(); response != null; response = responses.poll()) {
+            if (response.failure() != null) {
+                listener.onFailure(response.correlationId(), response.failure().toString());
+            } else if (response.reply().isSuccess()) {
+                listener.onCommit(response.correlationId());
             } else {
-                outcomes.failed(answer.correlation(), answer.reply().toString());
+                listener.onFailure(response.correlationId(), response.reply().toString());
             }
             count++;
         }
@@ -79,8 +81,8 @@ final class RatisLogClient implements LogClient {
     public void close() {
         try {
             client.close();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
         }
     }
 }

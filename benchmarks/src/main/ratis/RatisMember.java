@@ -24,10 +24,10 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * One member process of Apache Ratis with its own log and gRPC, and a state machine that does nothing; an entry is answered once it is
- * applied. Compiled when it is needed, because its libraries are on no class path of ours.
+ * Runs one Apache Ratis member with its segmented log, gRPC and a no-op state machine. Compiled on demand, because
+ * Ratis is not a dependency of the build.
  *
- * <p>Arguments: endpoint, endpoints of all, directory, whether it forces.
+ * <p>Arguments: local endpoint, all member endpoints, data directory, whether to fsync.
  */
 final class RatisMember {
     private RatisMember() {}
@@ -42,7 +42,7 @@ final class RatisMember {
                 .setServerId(id(arguments[0]))
                 .setGroup(group(arguments[1]))
                 .setProperties(properties)
-                .setStateMachine(new Answering())
+                .setStateMachine(new NoOpStateMachine())
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build()
                 .start();
@@ -50,17 +50,17 @@ final class RatisMember {
         new CountDownLatch(1).await();
     }
 
-    /** Its defaults, but for what would hold it back here. */
+    /** Returns the Ratis defaults, overriding those that would put it at a disadvantage in this benchmark. */
     private static RaftProperties properties(boolean sync) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !sync);
-        // No entry of its own for each new commit index.
+        // Do not append a metadata entry each time the commit index advances.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // What it keeps of entries and answers must fit the heap that all contenders have.
+        // The log and retry caches must fit in the heap size used for all systems.
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND.multiply(5));
-        // A pause of a young JVM is no reason for an election.
+        // Pauses during JVM warm-up must not trigger elections.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.ONE_SECOND.multiply(2));
         return properties;
@@ -80,8 +80,8 @@ final class RatisMember {
         return RaftPeerId.valueOf(endpoint.replace(':', '_'));
     }
 
-    /** Answers what was committed. */
-    private static final class Answering extends BaseStateMachine {
+    /** Acknowledges each committed entry. */
+    private static final class NoOpStateMachine extends BaseStateMachine {
         @Override
         public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
             LogEntryProto entry = transaction.getLogEntry();

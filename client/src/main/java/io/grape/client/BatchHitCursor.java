@@ -12,15 +12,19 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks what several searches found, query by query and hit by hit, where the reply lies; allocates nothing.
+ * An allocation-free cursor over the results of a batch search. It reads directly from the reply buffer, and starts
+ * before the first query.
  *
  * <pre>{@code
  * while (cursor.nextQuery()) {
- *     while (cursor.nextHit()) { ... cursor.id() ... }
+ *     while (cursor.nextHit()) {
+ *         process(cursor.id(), cursor.score());
+ *     }
  * }
  * }</pre>
  *
- * <p>Polling thread, during the callback only.
+ * <p>A cursor passed to a callback is valid only on the polling thread, until the callback returns. Copy any values
+ * that are needed later.
  */
 public final class BatchHitCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -38,7 +42,7 @@ public final class BatchHitCursor {
     private int hitsLeft;
     private int hitsOfQuery;
 
-    /** Makes one for replies that its owner has; the client hands out its own. */
+    /** Creates an empty cursor. Applications normally use the cursor passed to their callback instead. */
     public BatchHitCursor() {}
 
     @HotPath
@@ -67,14 +71,14 @@ public final class BatchHitCursor {
     }
 
     /**
-     * Goes to the next query, past the hits of the one before that were not looked at.
+     * Advances to the next query, skipping any unread hits of the current one.
      *
-     * @return false if there is none
+     * @return {@code false} if there are no more queries
      */
     @HotPath
     public boolean nextQuery() {
         while (nextHit()) {
-            // The hits of all queries stand one after the other.
+            // Skip unread hits: the hits of all queries are stored contiguously.
         }
         if (queriesLeft == 0) {
             return false;
@@ -87,9 +91,9 @@ public final class BatchHitCursor {
     }
 
     /**
-     * Goes to the query's next hit, nearest first.
+     * Advances to the next hit of the current query. Hits are ordered best first.
      *
-     * @return false if there is none
+     * @return {@code false} if the query has no more hits
      */
     @HotPath
     public boolean nextHit() {
@@ -102,46 +106,46 @@ public final class BatchHitCursor {
         return true;
     }
 
-    /** Returns whether the hits of the query that the cursor stands on are certain to be the nearest of the group. */
+    /** Returns whether the current query's hits are guaranteed to be its true nearest neighbors within the group. */
     public boolean exact() {
         return buffer.getInt(queryOffset + QueriesDecoder.exactEncodingOffset(), ORDER) == 1;
     }
 
-    /** Returns the points compared for that query. */
+    /** Returns the number of points scanned for the current query. */
     public long scanned() {
         return buffer.getLong(queryOffset + QueriesDecoder.scannedEncodingOffset(), ORDER);
     }
 
-    /** Returns the lower 64 bits of the id of the hit that the cursor stands on. */
+    /** Returns the current hit's unsigned numeric id, or the low 64 bits of its UUID. */
     @HotPath
     public long id() {
         return buffer.getLong(hitOffset + ID_LEAST, ORDER);
     }
 
-    /** Returns the upper 64 bits of that id; zero for numeric ids. */
+    /** Returns the high 64 bits of the current hit's id, which are zero for a numeric id. */
     @HotPath
     public long idMost() {
         return buffer.getLong(hitOffset + ID_MOST, ORDER);
     }
 
-    /** Returns the inner product, cosine or distance of that hit, by the collection's metric. */
+    /** Returns the current hit's {@linkplain SearchHit#score() score}. */
     @HotPath
     public float score() {
         return buffer.getFloat(hitOffset + HitsDecoder.scoreEncodingOffset(), ORDER);
     }
 
-    /** Returns the log index of the write that stored that hit's point. */
+    /** Returns the current hit's {@linkplain StoredPoint#version() point version}. */
     @HotPath
     public long version() {
         return buffer.getLong(hitOffset + HitsDecoder.versionEncodingOffset(), ORDER);
     }
 
-    /** Returns the group that answered. */
+    /** Returns the id of the Raft group that served the search. */
     public int groupId() {
         return reply.groupId();
     }
 
-    /** Returns the index that the answer saw. */
+    /** Returns the log index at which the search was served. */
     public long index() {
         return reply.index();
     }

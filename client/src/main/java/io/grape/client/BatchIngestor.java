@@ -14,31 +14,42 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a stream of points, makes batches of them, keeps several in flight and tells which ids are committed.
+ * Bulk-loads points by collecting them into one batch per Raft group and keeping several batches in flight.
  *
- * <p>One thread adds; the listener is called on the client's polling thread. {@link #add} waits when the batches in
- * flight are as many as they may be: that wait is the back-pressure of the cluster. Batches in flight may be applied in
- * another order than they were sent when one of them is sent again; a later point of an id that was added before is only
- * certain to win after {@link #flush}.
+ * <pre>{@code
+ * try (var ingestor = new BatchIngestor(client, films, 256, 8, listener)) {
+ *     for (Film film : source) {
+ *         ingestor.add(film.id(), film.embedding(), null);
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>{@link #add} applies backpressure by blocking while the maximum number of batches is in flight. Once a batch has
+ * been sent, its failure is reported to the {@link Listener} and counted by {@link #failed()}; it is not thrown.
+ *
+ * <p>Retries can reorder batches. To guarantee that a later write to an id overwrites an earlier one, call
+ * {@link #flush} between them.
+ *
+ * <p>Not thread-safe, except for {@link #acknowledged()} and {@link #failed()}.
  */
 public final class BatchIngestor implements AutoCloseable {
-    /** Hears what became of each batch, on the client's polling thread; must not block. */
+    /** Receives the outcome of each batch. Methods are called on the client's polling thread and must not block. */
     public interface Listener {
         /**
-         * The points are committed.
+         * Called when a batch has been committed.
          *
-         * @param ids    numeric ids, valid during this call
-         * @param count  how many of the array are meant
-         * @param result the committed outcome
+         * @param ids numeric ids of the points; the array is reused after this call
+         * @param count number of valid elements in {@code ids}
+         * @param result the result of the write
          */
         void onAcknowledged(long[] ids, int count, WriteResult result);
 
         /**
-         * The points were refused, or their outcome is unknown if the code is TIMED_OUT.
+         * Called when a batch has failed. After {@code TIMED_OUT}, the batch may or may not have been applied.
          *
-         * @param ids   numeric ids, valid during this call
-         * @param count how many of the array are meant
-         * @param error why
+         * @param ids numeric ids of the points; the array is reused after this call
+         * @param count number of valid elements in {@code ids}
+         * @param error the cause of the failure
          */
         void onFailed(long[] ids, int count, GrapeException error);
     }
@@ -48,7 +59,7 @@ public final class BatchIngestor implements AutoCloseable {
     private final int batchPoints;
     private final int maxBatchesInFlight;
     private final Listener listener;
-    /** By group, so that every batch is of one group; made when the first point of a group comes. */
+    /** The batch being filled for each group id, created on first use. */
     private final Int2ObjectHashMap<PointBatch> batches = new Int2ObjectHashMap<>();
 
     private final Semaphore places;
@@ -57,19 +68,22 @@ public final class BatchIngestor implements AutoCloseable {
     private final AtomicLong failed = new AtomicLong();
 
     /**
-     * @param client             sends the batches; stays open when this closes
-     * @param collection         where to
-     * @param batchPoints        points of one batch; fewer are sent where the node's message limit demands it
-     * @param maxBatchesInFlight batches without an answer, at least 1
-     * @param listener           hears what became of each batch
+     * Creates an ingestor for one collection.
+     *
+     * @param client the client that sends the batches; not closed by {@link #close}
+     * @param collection the target collection
+     * @param batchPoints target number of points per batch, at least 1; reduced as needed to stay within the
+     *     cluster's limits
+     * @param maxBatchesInFlight maximum number of batches awaiting a response, at least 1
+     * @param listener receives the outcome of each batch
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if either limit is less than 1
      */
     public BatchIngestor(
             GrapeClient client, CollectionInfo collection, int batchPoints, int maxBatchesInFlight, Listener listener) {
         if (batchPoints < 1 || maxBatchesInFlight < 1) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "batchPoints and maxBatchesInFlight must be at least 1, not " + batchPoints + " and "
-                            + maxBatchesInFlight);
+                    "batchPoints and maxBatchesInFlight must be at least 1, but were " + batchPoints + " and " + maxBatchesInFlight);
         }
         this.client = client;
         this.collection = collection;
@@ -81,25 +95,26 @@ public final class BatchIngestor implements AutoCloseable {
     }
 
     /**
-     * Adds a point; sends a batch when it is full.
+     * Adds a point, and sends its batch if that is now full. Blocks if too many batches are in flight.
      *
-     * @param id      numeric id, unsigned
-     * @param vector  its components
-     * @param payload opaque bytes, or null
-     * @throws GrapeException DIMENSION_MISMATCH or PAYLOAD_TOO_LARGE for this point, which is left out; BACK_PRESSURE
-     *     or CLIENT_CLOSED if a batch could not be sent: it is kept and sent with the next call, and this point may be part of it
-     *     already, so add it again
+     * <p>A batch that cannot be submitted is retained for a later {@code add} or {@link #flush}. It may or may not
+     * include this point, so add the point again after {@code BACK_PRESSURE}.
+     *
+     * @param id unsigned numeric id
+     * @param vector vector with the collection's dimension; copied
+     * @param payload opaque bytes to store with the point, or {@code null}; copied
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code PAYLOAD_TOO_LARGE} if the point is invalid and
+     *     was not added, or with {@code BACK_PRESSURE} or {@code CLIENT_CLOSED} if a batch could not be submitted
      */
     public void add(long id, float[] vector, byte @Nullable [] payload) {
         int payloadLength = payload == null ? 0 : payload.length;
         PointBatch batch = batchOf(client.groupOf(collection, id));
-        // It is full already where no place was free for it before.
+        // The batch may already be full if an earlier attempt to submit it failed.
         if (batch.size() >= batchPoints || !fits(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
             if (!fits(1, payloadLength)) {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,
-                        "Point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength
-                                + " bytes does not fit one message of " + client.maxMessageLength() + " bytes.");
+                        "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength + " bytes exceeds the maximum message length of " + client.maxMessageLength() + " bytes");
             }
             send(batch);
         }
@@ -150,11 +165,11 @@ public final class BatchIngestor implements AutoCloseable {
         places.release();
     }
 
-    /** One batch without its outcome: its ids, and what hears of it. */
+    /** A pooled reply handler that retains the ids of an in-flight batch. */
     private final class InFlight implements ReplyHandler {
         private final long[] ids;
         private int count;
-        /** Of the groups that took part, if there were several because the table had changed. */
+        /** Per-group commit positions. Empty unless a shard table change caused the batch to be split. */
         private final List<Position> positions = new ArrayList<>(0);
 
         InFlight(int capacity) {
@@ -177,7 +192,7 @@ public final class BatchIngestor implements AutoCloseable {
         @Override
         public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
             if (templateId != WriteReplyDecoder.TEMPLATE_ID) {
-                onError(ErrorCode.INTERNAL, "A reply of template " + templateId + " answered an upsert.");
+                onError(ErrorCode.INTERNAL, "unexpected reply template " + templateId + " for an upsert");
                 return;
             }
             try {
@@ -199,7 +214,12 @@ public final class BatchIngestor implements AutoCloseable {
         }
     }
 
-    /** Sends what is left and waits until every batch has its outcome. */
+    /**
+     * Sends all buffered points and waits until every batch has succeeded or failed.
+     *
+     * @throws GrapeException with {@code BACK_PRESSURE} or {@code CLIENT_CLOSED} if a batch could not be submitted,
+     *     or with {@code BACK_PRESSURE} if the thread is interrupted
+     */
     public void flush() {
         for (PointBatch batch : batches.values()) {
             send(batch);
@@ -214,21 +234,21 @@ public final class BatchIngestor implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(
-                    ErrorCode.BACK_PRESSURE, "Interrupted while waiting for batches in flight.", interrupted);
+                    ErrorCode.BACK_PRESSURE, "interrupted while waiting for in-flight batches", interrupted);
         }
     }
 
-    /** Returns the points that are committed. */
+    /** Returns the number of points committed so far. */
     public long acknowledged() {
         return acknowledged.get();
     }
 
-    /** Returns the points that were refused or whose outcome is unknown. */
+    /** Returns the number of points in batches that were rejected or whose outcome is unknown. */
     public long failed() {
         return failed.get();
     }
 
-    /** Flushes. */
+    /** Calls {@link #flush}. The underlying client remains open. */
     @Override
     public void close() {
         flush();

@@ -7,15 +7,24 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client without waiting and without garbage: requests are encoded in place, and outcomes come to callbacks.
+ * A non-blocking, callback-based API for applications that are sensitive to latency or garbage collection.
  *
- * <p>Any thread may call. Each method returns false, and does nothing, when all places for requests in flight are
- * taken: that is the back-pressure, and what to do about it is the caller's choice. Each callback is called exactly
- * once, on the polling thread, also at the deadline and when the client is closed, unless it says that it is cancelled. In steady state neither side
- * allocates, refusals apart. Obtained from {@link GrapeClient#callbacks}; it shares that client and needs no closing.
+ * <p>Methods do not wait for a request slot. If too few of the {@link ClientConfig#maxInFlight()} slots are free,
+ * they send nothing and return {@code false}; the caller decides whether to retry or to shed load. A request that
+ * fails client-side validation throws {@link io.grape.codecs.GrapeException}. In both cases the callback is not
+ * invoked.
+ *
+ * <p>Otherwise, the callback receives exactly one outcome on the polling thread, even if the request times out or the
+ * client is closed, unless it is {@linkplain Cancellable cancelled}.
+ *
+ * <p>In steady state, a successful request to a single Raft group allocates nothing. Errors, requests that span
+ * several groups and {@link Consistency#atLeast(Position)} reads do allocate.
+ *
+ * <p>Thread-safe. Obtain an instance from {@link GrapeClient#callbacks} and reuse it. It shares that client's
+ * resources and does not need to be closed.
  */
 public final class CallbackClient {
-    /** More than are in flight: one more may be between its outcome and its return. */
+    /** Headroom for handlers whose request has completed but that have not yet returned to the pool. */
     private static final int SPARE_REPLIES = 64;
 
     private final int maxInFlight;
@@ -33,13 +42,14 @@ public final class CallbackClient {
     }
 
     /**
-     * Inserts or replaces points: all of the batch or none of it.
+     * Inserts or replaces points. The write is atomic within each Raft group, but not across groups.
      *
-     * @param collection where
-     * @param batch      copied before this returns
-     * @param callback   hears the outcome
-     * @return false if there is no free place
-     * @throws io.grape.codecs.GrapeException what no node would accept, before anything is sent
+     * @param collection the target collection
+     * @param batch the points to write; may be reused as soon as this method returns
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
+     * @throws io.grape.codecs.GrapeException with {@code EMPTY_BATCH}, {@code DIMENSION_MISMATCH} or
+     *     {@code BATCH_TOO_LARGE} if the batch is invalid
      */
     @HotPath
     public boolean upsert(CollectionInfo collection, PointBatch batch, WriteCallback callback) {
@@ -48,12 +58,12 @@ public final class CallbackClient {
     }
 
     /**
-     * Removes points; an absent one is not an error.
+     * Deletes points. Ids that do not exist are ignored.
      *
-     * @param collection where
-     * @param ids        numeric ids, copied before this returns
-     * @param callback   hears the outcome
-     * @return false if there is no free place
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean delete(CollectionInfo collection, long[] ids, WriteCallback callback) {
@@ -62,13 +72,14 @@ public final class CallbackClient {
     }
 
     /**
-     * Removes points if all of them have the expected versions; VERSION_MISMATCH otherwise.
+     * Deletes points if they have the expected versions, and fails with {@code VERSION_MISMATCH} otherwise. Each Raft
+     * group evaluates its conditions independently; see {@link GrapeClient#deleteIf}.
      *
-     * @param collection       where
-     * @param ids              numeric ids, copied before this returns
-     * @param expectedVersions of each, as a read returned it, or {@link PointBatch#ANY_VERSION}
-     * @param callback         hears the outcome
-     * @return false if there is no free place
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param expectedVersions for each id, the version returned by a read, or {@link PointBatch#ANY_VERSION}
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions, WriteCallback callback) {
@@ -78,14 +89,14 @@ public final class CallbackClient {
     }
 
     /**
-     * Finds the k nearest points.
+     * Searches for the {@code k} points nearest to {@code query}, using {@link SearchOptions#DEFAULT}.
      *
-     * @param collection  where
-     * @param query       components of the query, copied before this returns
-     * @param k           how many
-     * @param consistency how new the answer must be
-     * @param callback    hears the outcome
-     * @return false if there is no free place
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean search(
@@ -93,7 +104,17 @@ public final class CallbackClient {
         return search(collection, query, k, consistency, SearchOptions.DEFAULT, callback);
     }
 
-    /** The same, as the options say. */
+    /**
+     * Searches for the {@code k} points nearest to {@code query}.
+     *
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read
+     * @param options accuracy and filter settings
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
+     */
     @HotPath
     public boolean search(
             CollectionInfo collection,
@@ -108,14 +129,14 @@ public final class CallbackClient {
     }
 
     /**
-     * Reads points by id.
+     * Retrieves points by id.
      *
-     * @param collection  where
-     * @param ids         numeric ids, copied before this returns
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the answer must be
-     * @param callback    hears the outcome
-     * @return false if there is no free place
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the read
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean get(
@@ -126,10 +147,12 @@ public final class CallbackClient {
     }
 
     /**
-     * Returns what is asked of a whole collection, of one group at a time: count, scroll, several searches at once, changes, another
-     * name. Made once and kept: it pools a reply cursor for each request in flight.
+     * Returns the callback API for counts, scrolls, batch searches and change feeds on a single Raft group. Reuse the
+     * returned object, because it pools its reply cursors.
      *
+     * @param collection the target collection
      * @param groupId one of {@link GrapeClient#groupIds}
+     * @return a new view of the collection in that group
      */
     public GroupCallbacks group(CollectionInfo collection, int groupId) {
         return new GroupCallbacks(router, collection, groupId, maxInFlight);

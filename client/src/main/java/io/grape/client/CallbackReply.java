@@ -14,9 +14,10 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries one request's callback to its outcome, and is used again for the next: exactly one of the three is set.
+ * A pooled {@link ReplyHandler} that delivers an outcome to one write, search or get callback.
  *
- * <p>It is given back before the callback is called, so that the callback may begin the next request with it.
+ * <p>For writes and errors, the handler returns to the pool before the callback runs, so the callback can reuse it
+ * for another request. For reads it returns afterwards, because it owns the cursor.
  */
 final class CallbackReply implements ReplyHandler {
     private final ManyToManyConcurrentArrayQueue<CallbackReply> spare;
@@ -47,7 +48,7 @@ final class CallbackReply implements ReplyHandler {
         return this;
     }
 
-    /** Forgets its callback and is free again. */
+    /** Clears the callback and returns this handler to the pool. */
     void giveBack() {
         write = null;
         search = null;
@@ -95,7 +96,7 @@ final class CallbackReply implements ReplyHandler {
     }
 
     private static String unexpected(int templateId) {
-        return "A reply of template " + templateId + " does not answer this request.";
+        return "unexpected reply template " + templateId;
     }
 
     @Override
@@ -111,7 +112,7 @@ final class CallbackReply implements ReplyHandler {
         } else if (forGet != null) {
             forGet.onError(code, text);
         } else {
-            throw new GrapeException(ErrorCode.INTERNAL, "An outcome came for no request: " + text);
+            throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request: " + text);
         }
     }
 

@@ -1,11 +1,15 @@
 package io.grape.client;
 
-/** A callback whose request may be given up. */
+/** Allows a callback to cancel its request. */
 public interface Cancellable {
     /**
-     * Returns whether nobody waits for the outcome any more. The polling thread asks now and then. A request that was not sent yet is not
-     * sent then, and a read that was sent gives its place back; in both cases the callback hears no more. A write that was sent has its
-     * outcome as always.
+     * Returns whether the caller has cancelled the request. The polling thread calls this periodically, so it must
+     * not block.
+     *
+     * <p>Cancellation discards a read, or a write that has not yet been sent, without invoking the callback. A write
+     * that has already been sent completes normally.
+     *
+     * @return {@code true} to cancel; the default implementation returns {@code false}
      */
     default boolean isCancelled() {
         return false;

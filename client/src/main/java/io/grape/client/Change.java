@@ -4,14 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write that changed something, as the log has it.
+ * A committed change, as reported by a {@link ChangeFeed}.
  *
- * @param position     of its entry; the index is the version of the points that it stored
- * @param kind         what it did
- * @param collectionId collection, or -1 for {@link Kind#CREATED}, whose id the log does not say
- * @param name         of a collection that was created or renamed, else empty
- * @param points       that were stored, with vector and payload, or the ids that were to be removed, with neither
- * @param move         of a shard that came or left; null otherwise
+ * @param position position of the change's log entry
+ * @param kind the type of change
+ * @param collectionId id of the affected collection; -1 for shard migrations and for {@link Kind#CREATED}, whose log
+ *     entry does not contain the id
+ * @param name new name of a created or renamed collection; otherwise empty
+ * @param points upserted points with their vectors and payloads, or deleted points with only their ids; otherwise
+ *     empty
+ * @param move details of a shard migration; otherwise {@code null}
  */
 public record Change(
         Position position,
@@ -20,40 +22,40 @@ public record Change(
         String name,
         List<StoredPoint> points,
         @Nullable ShardMove move) {
-    /** What a write did. */
+    /** The type of a change. */
     public enum Kind {
-        /** Points were stored. */
+        /** Points were inserted or replaced. */
         UPSERTED,
-        /** Points were removed; one that was absent is named too. */
+        /** Points were deleted. The change lists every requested id, including those that did not exist. */
         DELETED,
-        /** A collection was made. */
+        /** A collection was created. */
         CREATED,
-        /** A collection and its points are gone. */
+        /** A collection and its points were dropped. */
         DROPPED,
-        /** A collection has another name. */
+        /** A collection was renamed. */
         RENAMED,
-        /** The group owns a shard from here on; what was written to it before is in the other group's log. */
+        /** A shard migrated to this group. Earlier writes to it are in the source group's log. */
         SHARD_CAME,
-        /** The other group owns a shard; what is written to it from here on is in that group's log. */
+        /** A shard migrated out of this group. Later writes to it are in the destination group's log. */
         SHARD_LEFT
     }
 
     /**
-     * A shard that another group handed over, or was handed. Who follows several groups puts the writes to a shard in order by
-     * its epoch, which rises with each owner, and within it by the index.
+     * A transfer of shard ownership between two groups. To merge the feeds of several groups, order each shard's
+     * writes by shard epoch and then by log index.
      *
-     * @param shard      which
-     * @param shardEpoch number of its owners so far: the same in both groups' logs
-     * @param otherGroup from which it came, or to which it left
+     * @param shard the shard number
+     * @param shardEpoch ownership epoch, which increases with each migration; both groups report the same value
+     * @param otherGroup the source group of an incoming shard, or the destination group of an outgoing one
      */
     public record ShardMove(int shard, long shardEpoch, int otherGroup) {}
 
-    /** A change of points or collections. */
+    /** Creates a change that is not a shard migration. */
     public Change(Position position, Kind kind, int collectionId, String name, List<StoredPoint> points) {
         this(position, kind, collectionId, name, points, null);
     }
 
-    /** Copies the list, so that the change cannot change. */
+    /** Creates a change with an unmodifiable copy of {@code points}. */
     public Change {
         points = List.copyOf(points);
     }

@@ -10,10 +10,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks a page of changes where the reply lies; allocates nothing. Each change is the frame of the request that made it: the decoder of
- * {@link #templateId} reads it from {@link #buffer} at {@link #offset}.
+ * An allocation-free cursor over a page of changes. It starts before the first change.
  *
- * <p>Polling thread, during the callback only.
+ * <p>Each change is the encoded request that caused it. To read it, wrap the SBE decoder for {@link #templateId}
+ * around {@link #buffer} at {@link #offset}. Use {@link ChangeFeed} to receive decoded changes instead.
+ *
+ * <p>A cursor passed to a callback is valid only on the polling thread, until the callback returns. Copy any values
+ * that are needed later.
  */
 public final class ChangeCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -27,7 +30,7 @@ public final class ChangeCursor {
     private int frameOffset;
     private int frameLength;
 
-    /** Makes one for replies that its owner has; the client hands out its own. */
+    /** Creates an empty cursor. Applications normally use the cursor passed to their callback instead. */
     public ChangeCursor() {}
 
     @HotPath
@@ -43,9 +46,9 @@ public final class ChangeCursor {
     }
 
     /**
-     * Goes to the next change.
+     * Advances to the next change.
      *
-     * @return false if there is none
+     * @return {@code false} if the page has no more changes
      */
     @HotPath
     public boolean next() {
@@ -59,47 +62,47 @@ public final class ChangeCursor {
         return true;
     }
 
-    /** Returns the log index of the change: the version of the points that it stored. */
+    /** Returns the log index of the current change. */
     @HotPath
     public long changeIndex() {
         return buffer.getLong(entryOffset + ChangesDecoder.indexEncodingOffset(), ORDER);
     }
 
-    /** Returns which request made the change: its template id. */
+    /** Returns the SBE template id of the request that caused the current change. */
     @HotPath
     public int templateId() {
         return buffer.getShort(frameOffset + MessageHeaderDecoder.templateIdEncodingOffset(), ORDER) & 0xFFFF;
     }
 
-    /** Returns what holds the request. */
+    /** Returns the buffer that contains the encoded request. */
     @HotPath
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** Returns where the request's message header is. */
+    /** Returns the offset of the request's message header in {@link #buffer}. */
     @HotPath
     public int offset() {
         return frameOffset;
     }
 
-    /** Returns the bytes of the request, header included. */
+    /** Returns the length of the encoded request in bytes, including its header. */
     @HotPath
     public int length() {
         return frameLength;
     }
 
-    /** Returns what to ask for next. */
+    /** Returns the log index at which the next page starts. */
     public long nextIndex() {
         return reply.nextIndex();
     }
 
-    /** Returns the group whose log was read. */
+    /** Returns the id of the Raft group whose log was read. */
     public int groupId() {
         return reply.groupId();
     }
 
-    /** Returns the last entry applied there. */
+    /** Returns the applied index of the replica that served the page. */
     public long index() {
         return reply.index();
     }

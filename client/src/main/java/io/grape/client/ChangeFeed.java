@@ -21,13 +21,24 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 
 /**
- * Follows what is written to a group, out of its log: each committed write that changed something, once, in order.
+ * Reads the committed changes of one Raft group, across all collections. Each write that modified data is returned
+ * once, in log order.
  *
- * <p>The follower asks for the next page when it wants it, so a slow one costs the cluster nothing and holds one page. Any
- * replica answers; {@link #next()} is what to keep in order to go on after a crash. One thread.
+ * <pre>{@code
+ * ChangeFeed feed = client.changes(savedPosition);
+ * while (running) {
+ *     feed.poll(Duration.ofSeconds(1)).forEach(this::process);
+ *     save(feed.next());
+ * }
+ * }</pre>
+ *
+ * <p>The feed is pull-based and any replica can serve it, so a slow consumer uses no cluster resources. A consumer
+ * that falls behind log compaction receives {@code COMPACTED}. Persist {@link #next()} to resume after a restart.
+ *
+ * <p>Not thread-safe.
  */
 public final class ChangeFeed {
-    /** Bytes of changes that are asked for at once. */
+    /** The page size that the feed requests, in bytes. */
     public static final int PAGE_BYTES = 64 * 1024;
 
     private static final long LEAST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -40,24 +51,25 @@ public final class ChangeFeed {
     ChangeFeed(GrapeClient client, RequestRouter router, Position from) {
         if (from.index() < 1) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "A log begins at index 1, not " + from.index() + ".");
+                    ErrorCode.INVALID_CONFIGURATION, "log index must be at least 1, but was " + from.index());
         }
         this.client = client;
         this.router = router;
         this.next = from;
     }
 
-    /** Returns the position of the next entry that is asked for. */
+    /** Returns the position of the next entry to read. Pass it to {@link GrapeClient#changes} to resume the feed. */
     public Position next() {
         return next;
     }
 
     /**
-     * Returns the next changes, and waits for them if there are none.
+     * Returns the next page of changes and advances the feed, waiting if none are available.
      *
-     * @param wait longest wait for a first one
-     * @return some, or none if nothing was written for so long
-     * @throws GrapeException COMPACTED if the log begins later by now: scroll the collections, then follow from there
+     * @param wait maximum time to wait for a change once the feed has reached the end of the log
+     * @return the changes in log order; empty if the wait timed out
+     * @throws GrapeException with {@code COMPACTED} if the log no longer contains the next entry; scroll the
+     *     collections to resynchronize, then start a new feed from the scroll's position
      */
     public List<Change> poll(Duration wait) {
         client.checkNotPolling();
@@ -81,10 +93,11 @@ public final class ChangeFeed {
     }
 
     /**
-     * Reads one page from a position, without waiting and without moving this feed.
+     * Reads one page asynchronously, without advancing this feed.
      *
-     * @param from first entry wanted
-     * @return completes with a page, perhaps an empty one, or with COMPACTED
+     * @param from position of the first entry to read
+     * @return a future for the page, which may be empty; fails with {@code COMPACTED} if the log no longer contains
+     *     {@code from}
      */
     public CompletableFuture<ChangesPage> readAsync(Position from) {
         ClientRequest request = router.request().readChanges(from.groupId(), from.index());
@@ -149,7 +162,7 @@ public final class ChangeFeed {
                         List.of(),
                         new Change.ShardMove(handoff.shard(), handoff.shardEpoch(), handoff.otherGroup()));
             }
-            default -> throw new IllegalArgumentException("a change of template " + header.templateId());
+            default -> throw new IllegalArgumentException("unknown change template " + header.templateId());
         };
     }
 

@@ -3,14 +3,14 @@ package io.grape.client;
 import java.util.List;
 
 /**
- * Some changes of a group.
+ * One page of a {@link ChangeFeed}.
  *
- * @param changes in the order of the log
- * @param next    position to read from next
- * @param isLast  all that the node had applied was read
+ * @param changes the changes in log order; may be empty even if more pages follow
+ * @param next position at which the next page starts
+ * @param isLast whether the page reaches the last entry that the replica had applied
  */
 public record ChangesPage(List<Change> changes, Position next, boolean isLast) {
-    /** Copies the list, so that the page cannot change. */
+    /** Creates a page with an unmodifiable copy of {@code changes}. */
     public ChangesPage {
         changes = List.copyOf(changes);
     }

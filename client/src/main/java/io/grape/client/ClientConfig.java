@@ -11,25 +11,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client reaches a cluster.
+ * Connection settings for a {@link GrapeClient}. Use {@link #of} for the defaults, or {@link #builder} to override
+ * them.
  *
- * @param endpoints       "host:port" of one node or more; the rest of the cluster is learnt from them; "ipc" is the node
- *                        that shares {@code aeronDirectory} and serves clients over shared memory. Reads that any replica may answer
- *                        stay with the first if it is the only one, or "ipc"; else they are spread over the cluster
- * @param clientId        identity for exactly-once writes, unique for ever; 0 draws a random one
- * @param firstSequence   sequence of the first write; 1, unless a stable {@code clientId} wrote before: then one more
- *                        than {@link GrapeClient#lastSequence()} was, because an old sequence is answered with its old
- *                        outcome
- * @param aeronDirectory  directory of a running media driver; null starts one inside the client
- * @param responseHost    name or address of this machine to which nodes answer; null takes the one from which the endpoints are reached, and
- *                        loopback if there is only "ipc"
- * @param requestTimeout  how long a request is tried before it fails with TIMED_OUT
- * @param connectTimeout  how long {@link GrapeClient#connect} looks for a node that answers
- * @param attemptTimeout  how long one attempt waits before the leader is looked for again
- * @param maxInFlight     most requests without an answer, 1 to {@value #MAX_IN_FLIGHT_LIMIT}; the next caller waits
- * @param pinned          talk to the first endpoint only and follow no leader
- * @param idleStrategy    how the polling thread waits: backoff, yield, sleep or busy-spin
- * @param credentials     opaque bytes for the node's authenticator
+ * <pre>{@code
+ * ClientConfig config = ClientConfig.builder()
+ *         .endpoints(List.of("db1:9410", "db2:9410", "db3:9410"))
+ *         .requestTimeout(Duration.ofSeconds(5))
+ *         .build();
+ * }</pre>
+ *
+ * <p>Non-linearizable reads prefer the first endpoint if it is the only one or is {@code "ipc"}. Otherwise they are
+ * distributed across the cluster.
+ *
+ * @param endpoints seed nodes as {@code host:port}, from which the client discovers the other members; {@code "ipc"}
+ *     denotes the local node that shares {@code aeronDirectory}
+ * @param clientId identity used to deduplicate writes, which no other client may ever use; 0 generates a random id
+ * @param firstSequence sequence number of the first write; see {@link Builder#firstSequence(long)}
+ * @param aeronDirectory directory of a running Aeron media driver, or {@code null} to start an embedded one
+ * @param responseHost local host name or address to which nodes send responses, or {@code null} to detect it
+ * @param requestTimeout time limit for a request, including retries
+ * @param connectTimeout maximum time that {@link GrapeClient#connect} waits for a node to respond
+ * @param attemptTimeout initial time to wait for a response before resending a request
+ * @param maxInFlight number of request slots, 1 to {@value #MAX_IN_FLIGHT_LIMIT}
+ * @param pinned whether to use only the first endpoint and ignore leader redirects
+ * @param idleStrategy idle strategy of the polling thread: {@code backoff}, {@code yield}, {@code sleep} or
+ *     {@code busy-spin}
+ * @param credentials opaque bytes for the node's authenticator, such as an API key
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ClientConfig(
@@ -46,24 +54,30 @@ public record ClientConfig(
         String idleStrategy,
         byte[] credentials) {
 
-    /** Most requests in flight: the window of sequences that a node remembers for each client. */
+    /**
+     * The upper bound of {@link #maxInFlight()}, equal to the size of the cluster's per-client deduplication window.
+     */
     public static final int MAX_IN_FLIGHT_LIMIT = Sequences.WINDOW;
 
-    /** Refuses what cannot work, naming the key. */
+    /**
+     * Validates the settings, and copies {@code endpoints} and {@code credentials}.
+     *
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if a setting is invalid
+     */
     public ClientConfig {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
-            throw invalid("endpoints", "name at least one node as host:port");
+            throw invalid("endpoints", "specify at least one node as host:port");
         }
         for (String endpoint : endpoints) {
             if (!endpoint.equals(ClientNetwork.IPC_ENDPOINT)) {
                 checkEndpoint(endpoint);
             } else if (aeronDirectory == null) {
-                throw invalid("endpoints", "ipc needs the aeronDirectory of the node's media driver");
+                throw invalid("endpoints", "ipc requires aeronDirectory to be set to the directory of the node's media driver");
             }
         }
         if (firstSequence < 1) {
-            throw invalid("firstSequence", "must be at least 1, not " + firstSequence);
+            throw invalid("firstSequence", "must be at least 1, but was " + firstSequence);
         }
         if (responseHost != null && responseHost.isBlank()) {
             throw invalid("responseHost", "must not be empty");
@@ -72,7 +86,7 @@ public record ClientConfig(
         checkPositive("connectTimeout", connectTimeout);
         checkPositive("attemptTimeout", attemptTimeout);
         if (maxInFlight < 1 || maxInFlight > MAX_IN_FLIGHT_LIMIT) {
-            throw invalid("maxInFlight", "must be 1 to " + MAX_IN_FLIGHT_LIMIT + ", not " + maxInFlight);
+            throw invalid("maxInFlight", "must be between 1 and " + MAX_IN_FLIGHT_LIMIT + ", but was " + maxInFlight);
         }
         credentials = credentials.clone();
     }
@@ -85,7 +99,7 @@ public record ClientConfig(
         try {
             int port = Integer.parseInt(endpoint.substring(colon + 1));
             if (port < 1 || port > 65_535) {
-                throw invalid("endpoints", "the port of '" + endpoint + "' is not 1 to 65535");
+                throw invalid("endpoints", "the port of '" + endpoint + "' must be between 1 and 65535");
             }
         } catch (NumberFormatException notANumber) {
             throw new GrapeException(
@@ -95,7 +109,7 @@ public record ClientConfig(
 
     private static void checkPositive(String key, Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
-            throw invalid(key, "must be above zero, not " + duration);
+            throw invalid(key, "must be positive, but was " + duration);
         }
     }
 
@@ -103,27 +117,28 @@ public record ClientConfig(
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, key + ": " + text);
     }
 
-    /** Returns whether a node is reached over shared memory. */
+    /** Returns whether any endpoint uses shared memory. */
     boolean usesIpc() {
         return endpoints.contains(ClientNetwork.IPC_ENDPOINT);
     }
 
-    /** Returns a builder with every default set and no endpoint. */
+    /** Returns a builder with default settings. At least one endpoint must be added to it. */
     public static Builder builder() {
         return new Builder();
     }
 
     /**
-     * Returns a configuration with every default for some endpoints.
+     * Creates a configuration with default settings.
      *
-     * @param endpoints "host:port" of one node or more
+     * @param endpoints one or more seed nodes as {@code host:port}
      * @return the configuration
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if no endpoint is given or one is malformed
      */
     public static ClientConfig of(String... endpoints) {
         return builder().endpoints(List.of(endpoints)).build();
     }
 
-    /** Collects the values; not thread-safe. */
+    /** Builds a {@link ClientConfig}. Settings are validated by {@link #build}. Not thread-safe. */
     public static final class Builder {
         private final List<String> endpoints = new ArrayList<>();
         private long clientId;
@@ -140,25 +155,46 @@ public record ClientConfig(
 
         private Builder() {}
 
-        /** Adds a node as "host:port". */
+        /**
+         * Adds a seed node.
+         *
+         * @param endpoint the node's address as {@code host:port}
+         * @return this builder
+         */
         public Builder endpoint(String endpoint) {
             endpoints.add(endpoint);
             return this;
         }
 
-        /** Adds the node whose media driver this client uses, over shared memory. */
+        /**
+         * Adds a local node that is reached over shared memory, and uses that node's media driver.
+         *
+         * @param directory the directory of the node's Aeron media driver
+         * @return this builder
+         */
         public Builder ipc(Path directory) {
             aeronDirectory = directory;
             return endpoint(ClientNetwork.IPC_ENDPOINT);
         }
 
-        /** Adds nodes as "host:port". */
+        /**
+         * Adds several seed nodes.
+         *
+         * @param more the nodes' addresses as {@code host:port}
+         * @return this builder
+         */
         public Builder endpoints(List<String> more) {
             endpoints.addAll(more);
             return this;
         }
 
-        /** Names one node and stays with it: reads and status come from there, writes only if it leads. */
+        /**
+         * Restricts the client to one node, replacing any endpoints added earlier. Requests that require the leader
+         * fail with {@code NOT_LEADER} if that node is a follower.
+         *
+         * @param endpoint the node's address as {@code host:port}
+         * @return this builder
+         */
         public Builder pinnedEndpoint(String endpoint) {
             endpoints.clear();
             endpoints.add(endpoint);
@@ -166,71 +202,129 @@ public record ClientConfig(
             return this;
         }
 
-        /** Sets the identity for exactly-once writes. */
+        /**
+         * Sets the identity that the cluster uses to deduplicate writes. A fixed id is needed only to deduplicate
+         * across application restarts; see {@link SequencedWrites}.
+         *
+         * @param value an id that no other client ever uses, or 0 (the default) to generate a random one
+         * @return this builder
+         */
         public Builder clientId(long value) {
             clientId = value;
             return this;
         }
 
-        /** Sets the sequence of the first write, for a client id that wrote before. */
+        /**
+         * Sets the sequence number of the first write. When reusing a client id, pass the previous client's
+         * {@link GrapeClient#lastSequence()} plus one. Otherwise the cluster treats new writes as duplicates and does
+         * not apply them.
+         *
+         * @param value at least 1; the default is 1
+         * @return this builder
+         */
         public Builder firstSequence(long value) {
             firstSequence = value;
             return this;
         }
 
-        /** Uses a running media driver instead of one inside the client. */
+        /**
+         * Selects an external Aeron media driver.
+         *
+         * @param value the directory of a running driver, or {@code null} (the default) to start an embedded one
+         * @return this builder
+         */
         public Builder aeronDirectory(@Nullable Path value) {
             aeronDirectory = value;
             return this;
         }
 
-        /** Sets the name or address of this machine to which nodes answer, where its routes do not name the right one. */
+        /**
+         * Sets the local address to which nodes send responses. By default, the client uses the address of the
+         * interface that routes to the endpoints, or loopback if it uses only shared memory.
+         *
+         * @param value a host name or address that the nodes can reach, or {@code null} for the default
+         * @return this builder
+         */
         public Builder responseHost(@Nullable String value) {
             responseHost = value;
             return this;
         }
 
-        /** Sets how long a request is tried. */
+        /**
+         * Sets how long a request, including its retries, may take before it fails with {@code TIMED_OUT}. The same
+         * limit applies to waiting for a request slot.
+         *
+         * @param value a positive duration; the default is 10 seconds
+         * @return this builder
+         */
         public Builder requestTimeout(Duration value) {
             requestTimeout = value;
             return this;
         }
 
-        /** Sets how long a first node is looked for. */
+        /**
+         * Sets how long {@link GrapeClient#connect} waits for a node to respond.
+         *
+         * @param value a positive duration; the default is 10 seconds
+         * @return this builder
+         */
         public Builder connectTimeout(Duration value) {
             connectTimeout = value;
             return this;
         }
 
-        /** Sets how long one attempt waits before the leader is looked for again. */
+        /**
+         * Sets how long to wait for a response before resending a request. The wait doubles with each attempt, up to
+         * eight times this value.
+         *
+         * @param value a positive duration; the default is 1 second
+         * @return this builder
+         */
         public Builder attemptTimeout(Duration value) {
             attemptTimeout = value;
             return this;
         }
 
-        /** Sets the bound of requests without an answer. */
+        /**
+         * Sets the number of request slots, which limits the requests awaiting a response. A request uses one slot
+         * for each Raft group that it involves, and a write needs all of its slots at once.
+         *
+         * @param value 1 to {@value ClientConfig#MAX_IN_FLIGHT_LIMIT}; the default is 64
+         * @return this builder
+         */
         public Builder maxInFlight(int value) {
             maxInFlight = value;
             return this;
         }
 
-        /** Sets how the polling thread waits. */
+        /**
+         * Sets how the polling thread waits for work, which trades CPU usage against latency.
+         *
+         * @param value {@code backoff} (the default), {@code yield}, {@code sleep} or {@code busy-spin}
+         * @return this builder
+         */
         public Builder idleStrategy(String value) {
             idleStrategy = value;
             return this;
         }
 
-        /** Sets opaque bytes for the node's authenticator. */
+        /**
+         * Sets the credentials to present when opening a session. By default there are none.
+         *
+         * @param value opaque bytes for the node's authenticator, such as an API key; copied
+         * @return this builder
+         */
         public Builder credentials(byte[] value) {
             credentials = value.clone();
             return this;
         }
 
         /**
-         * Checks and returns the configuration.
+         * Validates the settings and creates the configuration.
          *
          * @return the configuration
-         * @throws GrapeException INVALID_CONFIGURATION naming the key
+         * @throws GrapeException with {@code INVALID_CONFIGURATION} if a setting is invalid; the message identifies
+         *     it
          */
         public ClientConfig build() {
             return new ClientConfig(

@@ -89,7 +89,10 @@ final class ClientRequest {
         return encoded(upsert.limit()).in(collection);
     }
 
-    /** Encodes a delete. {@code idsMost} is null for numeric ids, and {@code versions} is null for an unconditional delete. */
+    /**
+     * Encodes a delete. {@code idsHigh} is null for numeric ids, and {@code versions} is null for an unconditional
+     * delete.
+     */
     @HotPath
     ClientRequest delete(CollectionInfo collection, long @Nullable [] idsMost, long[] ids, long @Nullable [] versions) {
         RequestChecks.ids(ids);
@@ -373,7 +376,7 @@ final class ClientRequest {
 
     @HotPath
     private int putQuery(int offset, float[] query, CollectionInfo info) {
-        RequestChecks.dimension("The query", query.length, info);
+        RequestChecks.dimension("query", query.length, info);
         for (int i = 0; i < query.length; i++) {
             buffer.putFloat(offset + i * Float.BYTES, query[i], ORDER);
         }

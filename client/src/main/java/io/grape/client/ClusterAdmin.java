@@ -5,9 +5,12 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementWish;
 
 /**
- * Changes the cluster itself. Any thread but the client's polling one; obtained from {@link GrapeClient#admin}.
+ * Manages cluster membership and replica placement. Obtain an instance from {@link GrapeClient#admin}.
  *
- * <p>A call returns when group 0 has committed what is wanted; the groups follow, one change of members after the other.
+ * <p>Each operation returns once the metadata group has committed the desired state. The data groups then converge in
+ * the background, one membership change at a time; use {@link #placement} to monitor progress.
+ *
+ * <p>Thread-safe. All methods block, so they must not be called on the client's polling thread.
  */
 public final class ClusterAdmin {
     private static final int NO_NODE = -1;
@@ -20,78 +23,88 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Lets a node join: it becomes a learner of group 0, and a voter once it has caught up; then it is given replicas, and a group of
-     * its own where each node has one. The node is started with the first members and itself, marked {@code joining}, in its
-     * configuration.
+     * Adds a node to the cluster.
      *
-     * @param nodeId   its number, which no other node ever had
-     * @param endpoint host:port
-     * @throws GrapeException INVALID_CONFIGURATION if the number is that of a node at another endpoint
+     * <p>The node joins the metadata group as a learner and is promoted to voter once it has caught up. It is then
+     * assigned replicas, and a new data group if the cluster uses one group per node. The node's own configuration
+     * must list the initial members and the node itself, marked {@code joining}.
+     *
+     * @param nodeId an id that no other node has ever used
+     * @param endpoint the node's address as {@code host:port}
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the endpoint is blank, or the id belongs to a node
+     *     at another endpoint
      */
     public void addNode(int nodeId, String endpoint) {
         if (endpoint.isBlank()) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "A node that joins has an endpoint, host:port.");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "a joining node requires an endpoint in the form host:port");
         }
         execute(router.request().changeNode(nodeId, endpoint, false));
     }
 
     /**
-     * Lets a node leave that was emptied with {@link #drain}.
+     * Removes a node that has been {@linkplain #drain drained}.
      *
-     * @param nodeId its number
-     * @throws GrapeException NODE_NOT_EMPTY while it holds replicas, or is to hold them
+     * @param nodeId the node to remove
+     * @throws GrapeException with {@code NODE_NOT_EMPTY} if the node still hosts or is assigned any replica
      */
     public void removeNode(int nodeId) {
         execute(router.request().changeNode(nodeId, "", false));
     }
 
     /**
-     * Lets a node leave every group, whether others have room for its replicas or not, because it does not come back. The last voter of
-     * a group stays, whatever is asked.
+     * Removes a permanently failed node from all groups, even if no other node can take over its replicas. The last
+     * voter of a group is never removed.
      *
-     * @param nodeId its number
+     * @param nodeId the node to remove
      */
     public void forceRemoveNode(int nodeId) {
         execute(router.request().changeNode(nodeId, "", true));
     }
 
-    /** Returns where the replicas stand, and where they should, as the leader of group 0 knows it. */
+    /** Returns the current and desired replica placement, as reported by the metadata group's leader. */
     public ReplicaPlacement placement() {
         return GrapeClient.await(router.call(router.request().placementQuery(), ReplyDecoder::placement));
     }
 
     /**
-     * Asks for one replica of a group to go from a node to another. Returns when the leader of group 0 has taken it up; the
-     * {@link #placement} tells when it is done. The plan leaves the group as it is from then on, as long as its nodes stay.
+     * Starts moving a replica to another node. This pins the group: automatic placement leaves it unchanged for as
+     * long as its nodes remain in the cluster.
      *
-     * @param groupId a group that holds points
-     * @param from    node that it leaves
-     * @param to      node that it comes to
-     * @throws GrapeException INVALID_CONFIGURATION, naming why it cannot be
+     * @param groupId the data group whose replica to move
+     * @param from the source node
+     * @param to the destination node
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the move is not possible; the message gives the
+     *     reason
      */
     public void moveReplica(int groupId, int from, int to) {
         execute(router.request().changePlacement(PlacementWish.MOVE_REPLICA, groupId, from, to));
     }
 
     /**
-     * Asks for all replicas of a node to go elsewhere, so that it can be removed. Returns when it is taken up.
+     * Starts moving all replicas off a node, so that it can be {@linkplain #removeNode removed}.
      *
-     * @throws GrapeException INVALID_CONFIGURATION, naming the groups for whose replicas no other node has room
+     * @param nodeId the node to drain
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if no other node can take some of the replicas; the
+     *     message lists their groups
      */
     public void drain(int nodeId) {
         execute(router.request().changePlacement(PlacementWish.DRAIN_NODE, NO_GROUP, nodeId, NO_NODE));
     }
 
-    /** Ends a drain; what has moved stays where it is until the plan moves it. */
+    /**
+     * Cancels a drain. Replicas that have already moved stay on their new nodes until automatic placement moves them.
+     *
+     * @param nodeId the node being drained
+     */
     public void cancelDrain(int nodeId) {
         execute(router.request().changePlacement(PlacementWish.CANCEL_DRAIN, NO_GROUP, nodeId, NO_NODE));
     }
 
     /**
-     * Asks for all replicas of a node, which may be down, to go to another one. Returns when it is taken up.
+     * Starts moving all replicas from one node to another.
      *
-     * @param down node that is left
-     * @param with node that takes them, which must have joined
+     * @param down the node to replace, which may be unreachable
+     * @param with the replacement, which must already have joined the cluster
      */
     public void replace(int down, int with) {
         execute(router.request().changePlacement(PlacementWish.REPLACE_NODE, NO_GROUP, down, with));

@@ -9,11 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of a collection as a whole: count, scroll, several searches at once, another name; and points by ids that are UUIDs.
+ * Operations on one collection: count, scroll, batch search, rename, and access to points by UUID.
  *
- * <p>Obtained from {@link GrapeClient#on}; it shares that client, with its rules of threads, deadlines and errors, and needs no
- * closing. A future that is cancelled before its request was sent withdraws the request; a cancelled read gives its places back. Any
- * thread.
+ * <p>The threading, timeout, cancellation and error rules of {@link GrapeClient} apply.
+ *
+ * <p>Thread-safe. Obtain an instance from {@link GrapeClient#on}. It shares that client's resources and does not need
+ * to be closed.
  */
 public final class CollectionClient {
     private final GrapeClient client;
@@ -26,57 +27,80 @@ public final class CollectionClient {
         this.collection = Objects.requireNonNull(collection, "collection");
     }
 
-    /** Returns the collection that is meant. */
+    /** Returns the collection description that this view was created with. */
     public CollectionInfo collection() {
         return collection;
     }
 
     /**
-     * Counts the live points.
+     * Counts the points in the collection.
      *
-     * @param consistency how new the count must be
-     * @throws GrapeException UNKNOWN_COLLECTION
+     * @param consistency consistency level of the read
+     * @return the total across all groups
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public CountResult count(Consistency consistency) {
         client.checkNotPolling();
         return GrapeClient.await(countAsync(consistency));
     }
 
-    /** As {@link #count}, without waiting. */
+    /**
+     * Asynchronous version of {@link #count}.
+     *
+     * @param consistency consistency level of the read
+     * @return a future for the count
+     */
     public CompletableFuture<CountResult> countAsync(Consistency consistency) {
         return router.call(router.request().count(collection).at(consistency), ReplyDecoder::count);
     }
 
     /**
-     * Reads a page of points by ascending unsigned id. All pages that follow from one another are of one moment, whatever is
-     * written meanwhile, and any replica may give them. Where points are spread over several groups, one group follows the
-     * other, each with its ids in order and of a moment of its own. Shards that move between groups meanwhile are read once:
-     * a group may be read a second time for those that it was given, and a page may be empty although others follow.
+     * Reads one page of a scan over all points in the collection.
      *
-     * @param cursor      {@link ScrollCursor#START}, or what the page before named
-     * @param limit       most points, 1 to {@link GrapeClient#maxBatchPoints()}; fewer are given where the message is full
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the moment must be; only the first page asks for it
-     * @throws GrapeException UNKNOWN_COLLECTION, BATCH_TOO_LARGE, COMPACTED
+     * <p>A scroll visits one Raft group at a time. It reads each group from a fixed snapshot, in ascending unsigned
+     * id order, and is unaffected by concurrent writes to that group. There is no common snapshot or ordering across
+     * groups.
+     *
+     * <p>Each shard is read exactly once, even if it migrates during the scroll; this may require a second pass over
+     * a group. A page can be empty even though more follow, so use {@link ScrollPage#isLast()} to detect the end.
+     *
+     * @param cursor {@link ScrollCursor#START}, or {@link ScrollPage#next()} of the previous page
+     * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}; the message size limit may
+     *     reduce it
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of each group's snapshot
+     * @return the points and the cursor for the next page
+     * @throws GrapeException with {@code COMPACTED} if the snapshot is no longer available, {@code BATCH_TOO_LARGE}
+     *     if {@code limit} is too high, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public ScrollPage scrollPage(ScrollCursor cursor, int limit, boolean withVectors, Consistency consistency) {
         client.checkNotPolling();
         return GrapeClient.await(scrollPageAsync(cursor, limit, withVectors, consistency));
     }
 
-    /** As {@link #scrollPage}, without waiting. */
+    /**
+     * Asynchronous version of {@link #scrollPage}.
+     *
+     * @param cursor {@link ScrollCursor#START}, or {@link ScrollPage#next()} of the previous page
+     * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}; the message size limit may
+     *     reduce it
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of each group's snapshot
+     * @return a future for the page
+     */
     public CompletableFuture<ScrollPage> scrollPageAsync(
             ScrollCursor cursor, int limit, boolean withVectors, Consistency consistency) {
         return new ScrollCall(router, collection, cursor).send(limit, withVectors, consistency);
     }
 
     /**
-     * Returns all points in the order of {@link #scrollPage}, as of one moment; a page is read when it is needed. The iterator throws what
-     * {@link #scrollPage} throws.
+     * Iterates over all points, fetching pages on demand. The ordering, snapshot guarantees and exceptions are those
+     * of {@link #scrollPage}.
      *
-     * @param pageSize    points of one request
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the moment must be
+     * @param pageSize maximum number of points per request, 1 to {@link GrapeClient#maxBatchPoints()}
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of each group's snapshot
+     * @return an iterable that starts a new scroll for each iterator; the iterators block and are not thread-safe
      */
     public Iterable<StoredPoint> scroll(int pageSize, boolean withVectors, Consistency consistency) {
         return () -> new Pages(pageSize, withVectors, consistency);
@@ -114,45 +138,81 @@ public final class CollectionClient {
         public StoredPoint next() {
             ScrollPage current = hasNext() ? page : null;
             if (current == null) {
-                throw new NoSuchElementException("the scroll is at its end");
+                throw new NoSuchElementException("the scroll has no more points");
             }
             return current.points().get(at++);
         }
     }
 
     /**
-     * Finds the k nearest points to each of several queries in one request, all of one position.
+     * Runs several exact or approximate searches in one request.
      *
-     * @param queries     components of each, as many as the collection has
-     * @param k           how many for each
-     * @param exact       compare every point instead of asking the graph
-     * @param consistency how new the answer must be
-     * @return one result for each query, in order
-     * @throws GrapeException DIMENSION_MISMATCH, INVALID_K, BATCH_TOO_LARGE if the answer could be longer than a message
+     * @param queries vectors with the collection's dimension; copied
+     * @param k maximum number of hits per query
+     * @param exact whether to search exhaustively instead of using the graph index
+     * @param consistency consistency level of the read
+     * @return one result per query, in query order
+     * @see #searchBatch(float[][], int, SearchOptions, Consistency)
      */
     public List<SearchResult> searchBatch(float[][] queries, int k, boolean exact, Consistency consistency) {
         client.checkNotPolling();
         return GrapeClient.await(searchBatchAsync(queries, k, exact, consistency));
     }
 
-    /** As the other, by the graph where there is one. */
+    /**
+     * Runs several searches in one request, using {@link SearchOptions#DEFAULT}.
+     *
+     * @param queries vectors with the collection's dimension; copied
+     * @param k maximum number of hits per query
+     * @param consistency consistency level of the read
+     * @return one result per query, in query order
+     * @see #searchBatch(float[][], int, SearchOptions, Consistency)
+     */
     public List<SearchResult> searchBatch(float[][] queries, int k, Consistency consistency) {
         return searchBatch(queries, k, false, consistency);
     }
 
-    /** As the other, and as the options say, the same for all queries. */
+    /**
+     * Finds the {@code k} nearest points to each of several queries in one request. Each Raft group evaluates all of
+     * the queries at the same log position.
+     *
+     * @param queries vectors with the collection's dimension; copied
+     * @param k maximum number of hits per query
+     * @param options search options, applied to every query
+     * @param consistency consistency level of the read
+     * @return one result per query, in query order
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code INVALID_K} if an argument is invalid,
+     *     {@code MESSAGE_TOO_LARGE} if the request exceeds the maximum message length, or {@code BATCH_TOO_LARGE} if
+     *     there are too many queries or the response could exceed that length
+     */
     public List<SearchResult> searchBatch(float[][] queries, int k, SearchOptions options, Consistency consistency) {
         client.checkNotPolling();
         return GrapeClient.await(searchBatchAsync(queries, k, options, consistency));
     }
 
-    /** As {@link #searchBatch}, without waiting. */
+    /**
+     * Asynchronous version of {@link #searchBatch(float[][], int, boolean, Consistency)}.
+     *
+     * @param queries vectors with the collection's dimension; copied
+     * @param k maximum number of hits per query
+     * @param exact whether to search exhaustively instead of using the graph index
+     * @param consistency consistency level of the read
+     * @return a future for the results, in query order
+     */
     public CompletableFuture<List<SearchResult>> searchBatchAsync(
             float[][] queries, int k, boolean exact, Consistency consistency) {
         return searchBatchAsync(queries, k, exact ? SearchOptions.EXACT : SearchOptions.DEFAULT, consistency);
     }
 
-    /** As {@link #searchBatch}, as the options say, without waiting. */
+    /**
+     * Asynchronous version of {@link #searchBatch(float[][], int, SearchOptions, Consistency)}.
+     *
+     * @param queries vectors with the collection's dimension; copied
+     * @param k maximum number of hits per query
+     * @param options search options, applied to every query
+     * @param consistency consistency level of the read
+     * @return a future for the results, in query order
+     */
     public CompletableFuture<List<SearchResult>> searchBatchAsync(
             float[][] queries, int k, SearchOptions options, Consistency consistency) {
         ClientRequest request = router.request().searchBatch(collection, queries, k, options);
@@ -160,40 +220,61 @@ public final class CollectionClient {
     }
 
     /**
-     * Reads points by ids of any kind.
+     * Retrieves points by numeric id or UUID.
      *
-     * @param withVectors return vectors and payloads too
-     * @return one for each id, in their order
+     * @param ids at least one id
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the read
+     * @return one entry per id, in request order, including entries for points that do not exist
      */
     public GetResult get(PointIds ids, boolean withVectors, Consistency consistency) {
         client.checkNotPolling();
         return GrapeClient.await(getAsync(ids, withVectors, consistency));
     }
 
-    /** As {@link #get}, without waiting. */
+    /**
+     * Asynchronous version of {@link #get}.
+     *
+     * @param ids at least one id
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the read
+     * @return a future for the points, in request order
+     */
     public CompletableFuture<GetResult> getAsync(PointIds ids, boolean withVectors, Consistency consistency) {
         ClientRequest request = router.request().get(collection, ids.most(), ids.least(), withVectors);
         return router.call(request.at(consistency), ReplyDecoder::get);
     }
 
-    /** Removes points by ids of any kind; an absent one is not an error. */
+    /**
+     * Deletes points by numeric id or UUID. Ids that do not exist are ignored. The write is atomic within each Raft
+     * group, but not across groups.
+     *
+     * @param ids 1 to {@link GrapeClient#maxBatchPoints()} ids
+     * @return the result of the committed write
+     */
     public WriteResult delete(PointIds ids) {
         client.checkNotPolling();
         return GrapeClient.await(deleteAsync(ids));
     }
 
-    /** As {@link #delete}, without waiting. */
+    /**
+     * Asynchronous version of {@link #delete}.
+     *
+     * @param ids 1 to {@link GrapeClient#maxBatchPoints()} ids
+     * @return a future that completes when the write is committed
+     */
     public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {
         return router.call(router.request().delete(collection, ids.most(), ids.least(), null), ReplyDecoder::write);
     }
 
     /**
-     * Gives the collection another name; its id and points stay. Nothing else of a collection can be altered: dimension, metric
-     * and element type are what its points were stored by.
+     * Renames the collection, keeping its id and points. The name is the only property of a collection that can be
+     * changed.
      *
-     * @param name that no other collection has
-     * @return the collection as it is now
-     * @throws GrapeException COLLECTION_EXISTS, INVALID_COLLECTION, UNKNOWN_COLLECTION
+     * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
+     * @return the updated description
+     * @throws GrapeException with {@code COLLECTION_EXISTS} if the name is in use, {@code INVALID_COLLECTION} if it
+     *     is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public CollectionInfo rename(String name) {
         client.checkNotPolling();

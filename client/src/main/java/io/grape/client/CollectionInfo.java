@@ -4,13 +4,14 @@ import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.Metric;
 
 /**
- * A collection as the cluster described it.
+ * Describes a collection, and identifies it in requests. Obtain it once from {@link GrapeClient#createCollection} or
+ * {@link GrapeClient#collection} and reuse it.
  *
- * @param id          its number, which requests carry
- * @param name        1 to 128 characters of a-z, 0-9, _ and -
- * @param dimension   components of each vector
- * @param metric      how two vectors are compared
- * @param elementType type of one component
- * @param points      live points when it was asked
+ * @param id id assigned by the cluster; unaffected by a rename
+ * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
+ * @param dimension number of dimensions of each vector
+ * @param metric distance metric used by searches
+ * @param elementType data type of the vector elements
+ * @param points number of points at the time this description was fetched
  */
 public record CollectionInfo(int id, String name, int dimension, Metric metric, ElementType elementType, long points) {}

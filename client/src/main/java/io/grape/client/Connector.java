@@ -15,24 +15,25 @@ import io.grape.transport.driver.WakeableIdle;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Opens what a client stands on: driver, network, polling thread, first session. Stateless. */
+/** Starts a client's media driver, network and polling thread, and waits for its first session. */
 final class Connector {
-    /** Three publications of requests and three images of replies, with their terms. */
+    /** Space for the term buffers of three request publications and three reply images. */
     private static final long CLIENT_SPACE_BYTES = 40L * 1024 * 1024;
 
-    /** Leaves the low stream ids to the cluster. */
+    /** Lower stream ids are reserved for the cluster. */
     private static final int FIRST_IPC_STREAM_ID = 1_000;
 
-    /** Between two turns of a client that asks nothing; the driver has timers of 100 ms. */
+    /** Time between the duty cycles of an idle client. Must be shorter than the driver's 100 ms timers. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private Connector() {}
 
     /**
-     * Opens a core that one node at least has answered.
+     * Returns a running core that has a session with at least one node.
      *
-     * @param clientId identity of its writes
-     * @throws GrapeException TIMED_OUT if no node answers, or the code with which the node refused
+     * @param clientId identity used to deduplicate writes
+     * @throws GrapeException with {@code TIMED_OUT} if no node responds, or with the node's error code if it rejects
+     *     the session
      */
     static ClientCore open(ClientConfig config, long clientId, SecureRandom random) {
         DriverConfig driver = config.aeronDirectory() == null
@@ -73,7 +74,7 @@ final class Connector {
                         .toList());
     }
 
-    /** Opens the network; a driver that cannot listen as it is told is of no use to anybody. */
+    /** Opens the network, closing the driver on failure so that it does not leak. */
     private static AeronNetwork listen(ClientConfig config, DriverHandle handle, SecureRandom random) {
         try {
             return AeronNetwork.open(

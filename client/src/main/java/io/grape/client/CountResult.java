@@ -3,13 +3,13 @@ package io.grape.client;
 import java.util.List;
 
 /**
- * How many live points a collection has.
+ * The result of {@link CollectionClient#count}.
  *
- * @param points    their number in all groups
- * @param positions the state of each group that was counted
+ * @param points total number of points across all groups
+ * @param positions the log position at which each group was counted, ordered by group id
  */
 public record CountResult(long points, List<Position> positions) {
-    /** Copies the list, so that the result cannot change. */
+    /** Creates a result with an unmodifiable copy of {@code positions}. */
     public CountResult {
         positions = List.copyOf(positions);
     }

@@ -8,9 +8,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Carries one request's callback to its outcome with a cursor over the reply, and is used again for the next. */
+/** A pooled {@link ReplyHandler} that passes a reply to a {@link ReplyCallback} through a reusable cursor. */
 final class CursorReply<C> implements ReplyHandler {
-    /** Makes the cursor stand at the beginning of a reply. */
+    /** Positions a cursor at the start of a reply. */
     @FunctionalInterface
     interface Wrapping<C> {
         void wrap(C cursor, DirectBuffer buffer, int offset);
@@ -35,7 +35,7 @@ final class CursorReply<C> implements ReplyHandler {
         return this;
     }
 
-    /** Forgets its callback and is free again. */
+    /** Clears the callback and returns this handler to the pool. */
     @HotPath
     void giveBack() {
         callback = null;
@@ -45,7 +45,7 @@ final class CursorReply<C> implements ReplyHandler {
     private ReplyCallback<C> require() {
         ReplyCallback<C> current = callback;
         if (current == null) {
-            throw new GrapeException(ErrorCode.INTERNAL, "An outcome came for no request.");
+            throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request");
         }
         return current;
     }
@@ -67,7 +67,7 @@ final class CursorReply<C> implements ReplyHandler {
     }
 
     private static String unexpected(int templateId) {
-        return "A reply of template " + templateId + " does not answer this request.";
+        return "unexpected reply template " + templateId;
     }
 
     @Override

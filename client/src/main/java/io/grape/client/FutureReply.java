@@ -9,17 +9,20 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 
 /**
- * A future that one reply completes.
+ * A future that is completed with the decoded reply to a request.
  *
- * <p>Cancelling it before the request was sent withdraws the request; after that a read gives its place back within a millisecond or
- * so, and of a write the outcome is dropped, not undone.
+ * <p>Cancelling the future discards an unsent request, and releases the slot of an in-flight read within about a
+ * millisecond. It does not undo a write that has already been sent.
  */
 final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler {
-    /** Turns a reply frame into a result. */
+    /** Decodes a reply frame into a result. */
     @FunctionalInterface
     interface Decoder<T> {
         /**
-         * @param positions of the groups that answered; empty for a request of one group, whose reply names its own
+         * Decodes the frame at {@code offset}.
+         *
+         * @param positions positions of the groups that responded; empty for a single-group request, whose position
+         *     is in the frame
          */
         T decode(DirectBuffer buffer, int offset, List<Position> positions);
     }
@@ -35,7 +38,7 @@ final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler 
 
     @Override
     public void onPart(int groupId, long index) {
-        // A part that was divided itself, because a shard moved, names its last group once more.
+        // A part that was split again after a migration reports its last group twice.
         Position said = new Position(groupId, index);
         if (!positions.contains(said)) {
             positions.add(said);
@@ -47,15 +50,14 @@ final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler 
         if (replyTemplateId != templateId) {
             onError(
                     ErrorCode.INTERNAL,
-                    "A reply of template " + replyTemplateId + " answered a request that is " + "answered by template "
-                            + templateId + ".");
+                    "expected reply template " + templateId + ", but got " + replyTemplateId);
             return;
         }
         try {
             complete(decoder.decode(buffer, offset, positions));
         } catch (RuntimeException undecodable) {
             completeExceptionally(new GrapeException(
-                    ErrorCode.MALFORMED_MESSAGE, "A reply contradicts itself: " + undecodable, undecodable));
+                    ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + undecodable, undecodable));
         }
     }
 

@@ -2,20 +2,23 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.ErrorCode;
 
-/** Hears the one outcome of reading points by id, on the polling thread; must not block. */
+/**
+ * Receives the outcome of {@link CallbackClient#get}. Each request produces exactly one result or error, unless it is
+ * cancelled. Methods are called on the client's polling thread and must not block.
+ */
 public interface GetCallback extends Cancellable {
     /**
-     * The points were read.
+     * Called when the read succeeds.
      *
-     * @param points one for each id asked, in the order asked; valid during this call
+     * @param points one entry per requested id, in request order; valid only during this call
      */
     void onPoints(PointCursor points);
 
     /**
-     * The read was refused or not answered in time.
+     * Called when the read fails or times out.
      *
-     * @param code why; {@link RetryAdvice#of} says what to do
-     * @param text for people
+     * @param code the error code; see {@link RetryAdvice#of}
+     * @param text human-readable description of the error
      */
     void onError(ErrorCode code, String text);
 }

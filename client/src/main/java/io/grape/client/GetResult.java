@@ -3,25 +3,25 @@ package io.grape.client;
 import java.util.List;
 
 /**
- * Points by id.
+ * The result of retrieving points by id.
  *
- * @param points   one for each id asked, in the order asked
- * @param position the state that the answer saw; the last of {@code positions}
- * @param positions the state of each group that the answer saw
+ * @param points one entry per requested id, in request order; see {@link StoredPoint#isPresent()}
+ * @param position the last element of {@code positions}
+ * @param positions the log position at which each group served the read
  */
 public record GetResult(List<StoredPoint> points, Position position, List<Position> positions) {
-    /** Copies the list, so that the result cannot change. */
+    /** Creates a result with unmodifiable copies of the lists. */
     public GetResult {
         points = List.copyOf(points);
         positions = List.copyOf(positions);
     }
 
-    /** An answer of one group. */
+    /** Creates the result of a read that involved a single group. */
     public GetResult(List<StoredPoint> points, Position position) {
         this(points, position, List.of(position));
     }
 
-    /** Returns how many of the asked points are present. */
+    /** Returns the number of requested points that exist. */
     public int presentCount() {
         int count = 0;
         for (StoredPoint point : points) {

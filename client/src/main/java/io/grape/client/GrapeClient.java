@@ -18,16 +18,45 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A connection to a Grape cluster.
+ * A thread-safe client for a Grape cluster. It owns a polling thread and network resources, so create one, share it,
+ * and {@linkplain #close close} it when done.
  *
- * <p>Any thread may call any method. A blocking call must not be made from work chained to one of this client's
- * futures, because that runs on the polling thread, and is refused there with IllegalStateException. At most
- * {@link ClientConfig#maxInFlight()} requests are without an answer; the next caller waits, and fails with
- * BACK_PRESSURE if no answer frees a place within the request timeout.
+ * <pre>{@code
+ * try (GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:9410"))) {
+ *     CollectionInfo films = client.createCollection("films", 3, Metric.COSINE);
+ *     client.upsert(films, new PointBatch(3).add(1, new float[] {0.9f, 0.1f, 0f}));
  *
- * <p>Success is reported only for what the cluster said is committed. A write whose answer is lost is sent again under
- * the same client id and sequence, so that it is applied once; if the deadline passes it fails with TIMED_OUT and its
- * outcome is unknown. Errors are {@link GrapeException}; {@link RetryAdvice#of} says what to do about a code.
+ *     float[] query = {1f, 0f, 0.1f};
+ *     for (SearchHit hit : client.search(films, query, 5, Consistency.LINEARIZABLE).hits()) {
+ *         System.out.println(hit.id() + " " + hit.score());
+ *     }
+ * }
+ * }</pre>
+ *
+ * <h2>Writes and retries</h2>
+ *
+ * <p>A write succeeds only after the cluster has committed it. The client follows leader changes and shard
+ * migrations, and retries until the {@linkplain ClientConfig#requestTimeout() request timeout}. The cluster
+ * deduplicates these retries by client id and sequence number, so a write is never applied twice. A write that fails
+ * with {@code TIMED_OUT} may or may not have been applied.
+ *
+ * <h2>Asynchronous calls</h2>
+ *
+ * <p>Futures complete on the polling thread, so dependent stages must not block unless they run on another executor.
+ * Blocking methods throw {@link IllegalStateException} on the polling thread. Cancelling a future discards a read or
+ * an unsent write, but does not undo a write that has been sent.
+ *
+ * <h2>Backpressure</h2>
+ *
+ * <p>A request occupies one of {@link ClientConfig#maxInFlight()} slots for each Raft group that it involves. If too
+ * few are free, even the asynchronous methods block, and throw {@code BACK_PRESSURE} after the request timeout. Use
+ * {@link #callbacks} to avoid waiting for slots.
+ *
+ * <h2>Errors</h2>
+ *
+ * <p>Failures are reported as {@link GrapeException}, and {@link RetryAdvice#of} classifies their codes. Asynchronous
+ * methods throw directly if a request fails client-side validation or cannot be submitted, and report all later
+ * failures through the future.
  */
 public final class GrapeClient implements AutoCloseable {
     private static final long CATALOG_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -46,11 +75,12 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Connects to a cluster through any of its nodes.
+     * Connects to a cluster. Blocks until a node has accepted a session and sent the shard table.
      *
-     * @param config where, and with what limits
-     * @return a client that one node at least has answered
-     * @throws GrapeException TIMED_OUT if no node answers, or the code with which the node refused
+     * @param config seed nodes and client settings
+     * @return a connected client, which the caller must close
+     * @throws GrapeException with {@code TIMED_OUT} if no node responds within the connect timeout, or with
+     *     {@code AUTHENTICATION_FAILED} or {@code UNSUPPORTED_VERSION} if a node rejects the session
      */
     public static GrapeClient connect(ClientConfig config) {
         SecureRandom random = new SecureRandom();
@@ -65,13 +95,15 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Makes a collection, or finds the one that has this name and shape already.
+     * Creates a collection and waits until it is ready for writes. Idempotent: an existing collection with the same
+     * name, dimension and metric is returned as is.
      *
-     * @param name      1 to 128 characters of a-z, 0-9, _ and -
-     * @param dimension components of each vector, 1 to 4096
-     * @param metric    how two vectors are compared
-     * @return the collection
-     * @throws GrapeException COLLECTION_EXISTS if the name is taken by another shape, INVALID_COLLECTION
+     * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
+     * @param dimension number of dimensions of each vector, 1 to 4096
+     * @param metric distance metric used by searches
+     * @return the new or existing collection
+     * @throws GrapeException with {@code COLLECTION_EXISTS} if the name is in use with a different schema, or
+     *     {@code INVALID_COLLECTION} if an argument is invalid
      */
     public CollectionInfo createCollection(String name, int dimension, Metric metric) {
         checkNotPolling();
@@ -86,8 +118,7 @@ public final class GrapeClient implements AutoCloseable {
                 if (System.nanoTime() - deadlineNs >= 0) {
                     throw new GrapeException(
                             ErrorCode.TIMED_OUT,
-                            "Collection '" + name + "' was created, but did not reach group " + group
-                                    + " before the deadline. Create it again to keep waiting.");
+                            "collection '" + name + "' was created, but did not reach group " + group + " before the deadline; create it again to keep waiting");
                 }
                 LockSupport.parkNanos(CATALOG_POLL_INTERVAL_NS);
             }
@@ -100,18 +131,29 @@ public final class GrapeClient implements AutoCloseable {
         return await(router.call(request, ReplyDecoder::collections)).stream().anyMatch(each -> each.id() == id);
     }
 
-    /** Removes a collection and its points; UNKNOWN_COLLECTION if there is none of that name. */
+    /**
+     * Permanently deletes a collection and all of its points.
+     *
+     * @param name the collection's name
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
+     */
     public void dropCollection(String name) {
         await(router.call(router.request().dropCollection(collection(name)), ReplyDecoder::write));
     }
 
-    /** Returns all collections, as new as every acknowledged write. */
+    /** Returns all collections with their point counts, using a linearizable read. */
     public List<CollectionInfo> listCollections() {
         checkNotPolling();
         return await(router.call(router.request().listCollections(), ReplyDecoder::collections));
     }
 
-    /** Returns one collection; UNKNOWN_COLLECTION if there is none of that name. */
+    /**
+     * Looks up a collection by name. Each call queries the cluster, so reuse the result.
+     *
+     * @param name the collection's name
+     * @return the collection's current description
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
+     */
     public CollectionInfo collection(String name) {
         for (CollectionInfo each : listCollections()) {
             if (each.name().equals(name)) {
@@ -119,16 +161,22 @@ public final class GrapeClient implements AutoCloseable {
             }
         }
         throw new GrapeException(
-                ErrorCode.UNKNOWN_COLLECTION, "There is no collection '" + name + "'; create it first.");
+                ErrorCode.UNKNOWN_COLLECTION, "collection '" + name + "' does not exist; check the name or create it first");
     }
 
     /**
-     * Inserts or replaces points: in each group that owns some of them all of those or none.
+     * Inserts points, replacing any that have the same ids.
      *
-     * @param collection where
-     * @param batch      copied before this returns
-     * @return the committed outcome
-     * @throws GrapeException BATCH_TOO_LARGE before anything is sent, or what the cluster refused it with
+     * <p>The batch is split among the Raft groups that own its points. Each part is atomic, but the batch as a whole
+     * is not: if one group rejects its part, the others may still commit theirs. For bulk loads, see
+     * {@link BatchIngestor}.
+     *
+     * @param collection the target collection
+     * @param batch the points to write; may be reused as soon as this method returns
+     * @return the result of the committed write
+     * @throws GrapeException with {@code EMPTY_BATCH}, {@code DIMENSION_MISMATCH} or {@code BATCH_TOO_LARGE} if the
+     *     batch is invalid, {@code VERSION_MISMATCH} if a {@linkplain PointBatch#ifVersion condition} fails, or
+     *     another code if the cluster rejects the write
      */
     public WriteResult upsert(CollectionInfo collection, PointBatch batch) {
         checkNotPolling();
@@ -136,14 +184,14 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Inserts or replaces points without waiting for the outcome.
+     * Asynchronous version of {@link #upsert}.
      *
-     * <p>Writes are sent in the order of their submission, but one that is refused for a while or sent again may be
-     * applied after a later one: where the order matters, wait for the first.
+     * <p>Writes are sent in submission order, but retries can reorder them. If the order of two writes matters, wait
+     * for the first to complete before submitting the second.
      *
-     * @param collection where
-     * @param batch      copied before this returns
-     * @return completes with the committed outcome
+     * @param collection the target collection
+     * @param batch the points to write; may be reused as soon as this method returns
+     * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, PointBatch batch) {
         return router.call(router.request().upsert(collection, batch), ReplyDecoder::write);
@@ -154,11 +202,15 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Removes points; an absent one is not an error.
+     * Deletes points. Ids that do not exist are ignored. The write is atomic within each Raft group, but not across
+     * groups.
      *
-     * @param collection where
-     * @param ids        numeric ids
-     * @return the committed outcome
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @return the result of the committed write
+     * @throws GrapeException with {@code EMPTY_BATCH} if there are no ids, or {@code BATCH_TOO_LARGE} if there are
+     *     more than {@link #maxBatchPoints()}
+     * @see CollectionClient#delete
      */
     public WriteResult delete(CollectionInfo collection, long... ids) {
         checkNotPolling();
@@ -166,23 +218,23 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Removes points without waiting for the outcome.
+     * Asynchronous version of {@link #delete}.
      *
-     * @param collection where
-     * @param ids        numeric ids
-     * @return completes with the committed outcome
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> deleteAsync(CollectionInfo collection, long... ids) {
         return router.call(router.request().delete(collection, null, ids, null), ReplyDecoder::write);
     }
 
     /**
-     * Removes points if all of them have the expected versions.
+     * Asynchronous version of {@link #deleteIf}.
      *
-     * @param collection       where
-     * @param ids              numeric ids
-     * @param expectedVersions of each, as a read returned it, or {@link PointBatch#ANY_VERSION}
-     * @return completes with the committed outcome, or with VERSION_MISMATCH; nothing was removed then
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param expectedVersions for each id, the version returned by a read, or {@link PointBatch#ANY_VERSION}
+     * @return a future that completes when the write is committed, or fails with {@code VERSION_MISMATCH}
      */
     public CompletableFuture<WriteResult> deleteIfAsync(
             CollectionInfo collection, long[] ids, long[] expectedVersions) {
@@ -190,37 +242,82 @@ public final class GrapeClient implements AutoCloseable {
         return router.call(router.request().delete(collection, null, ids, expectedVersions), ReplyDecoder::write);
     }
 
-    /** As {@link #deleteIfAsync}, and waits. */
+    /**
+     * Deletes points if they have the expected versions.
+     *
+     * <p>Each Raft group evaluates its conditions independently. A group that finds a mismatch deletes nothing, but
+     * other groups may still delete their points.
+     *
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param expectedVersions for each id, the version returned by a read, or {@link PointBatch#ANY_VERSION}
+     * @return the result of the committed write
+     * @throws GrapeException with {@code VERSION_MISMATCH} if a point has a different version
+     */
     public WriteResult deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions) {
         checkNotPolling();
         return await(deleteIfAsync(collection, ids, expectedVersions));
     }
 
-    /** As {@link #searchAsync(CollectionInfo, float[], int, Consistency, SearchOptions)} with none, and waits. */
+    /**
+     * Returns the {@code k} points nearest to {@code query}, using {@link SearchOptions#DEFAULT}.
+     *
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read
+     * @return up to {@code k} hits, best first
+     * @see #search(CollectionInfo, float[], int, Consistency, SearchOptions)
+     */
     public SearchResult search(CollectionInfo collection, float[] query, int k, Consistency consistency) {
         return search(collection, query, k, consistency, SearchOptions.DEFAULT);
     }
 
-    /** As {@link #searchAsync(CollectionInfo, float[], int, Consistency, SearchOptions)}, and waits. */
+    /**
+     * Returns the {@code k} points nearest to {@code query}.
+     *
+     * <p>The search is approximate if the collection has a graph index, unless the options request an
+     * {@linkplain SearchOptions#exact() exact} search. {@link SearchResult#exact()} reports which was performed.
+     *
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read
+     * @param options accuracy and filter settings
+     * @return up to {@code k} hits, best first
+     * @throws GrapeException with {@code DIMENSION_MISMATCH}, {@code INVALID_K}, {@code INVALID_EF} or
+     *     {@code INVALID_FILTER} if an argument is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been
+     *     dropped
+     */
     public SearchResult search(
             CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
         checkNotPolling();
         return await(searchAsync(collection, query, k, consistency, options));
     }
 
-    /** As the other one without options. */
+    /**
+     * Asynchronous version of {@link #search(CollectionInfo, float[], int, Consistency)}.
+     *
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read
+     * @return a future for up to {@code k} hits, best first
+     */
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency) {
         return searchAsync(collection, query, k, consistency, SearchOptions.DEFAULT);
     }
 
     /**
-     * Returns the k nearest points, without waiting; nearly, if the collection has a graph and the options do not ask for
-     * certainty.
+     * Asynchronous version of {@link #search(CollectionInfo, float[], int, Consistency, SearchOptions)}.
      *
-     * @param k           how many, 1 to the node's limit
-     * @param consistency how new the answer must be
-     * @return completes with the nearest, nearest first
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read
+     * @param options accuracy and filter settings
+     * @return a future for up to {@code k} hits, best first
      */
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
@@ -229,13 +326,14 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Returns points by id.
+     * Retrieves points by id.
      *
-     * @param collection  where
-     * @param ids         numeric ids
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the answer must be
-     * @return one for each id, in their order
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the read
+     * @return one entry per id, in request order, including entries for points that do not exist
+     * @see CollectionClient#get
      */
     public GetResult get(CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
         checkNotPolling();
@@ -243,13 +341,13 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Returns points by id, without waiting.
+     * Asynchronous version of {@link #get}.
      *
-     * @param collection  where
-     * @param ids         numeric ids
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the answer must be
-     * @return completes with one for each id, in their order
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the read
+     * @return a future for the points, in request order
      */
     public CompletableFuture<GetResult> getAsync(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
@@ -258,24 +356,29 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Returns what can be asked of a collection as a whole: count, scroll, several searches at once, another name.
+     * Returns the API for count, scroll, batch search, rename and access by UUID.
      *
-     * @param collection which
+     * @param collection the target collection
+     * @return a lightweight view that shares this client's resources
      */
     public CollectionClient on(CollectionInfo collection) {
         return new CollectionClient(this, router, collection);
     }
 
     /**
-     * Follows what is written to a group.
+     * Creates a feed of the changes committed by one Raft group. To follow all points, create a feed for each of
+     * {@link #groupIds}.
      *
-     * @param from first entry wanted: one more than the index of a position that was read, or index 1
+     * @param from the group and the first log index to read: 1 for the start of the log, or a saved
+     *     {@link ChangeFeed#next()}
+     * @return a feed positioned at {@code from}
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the index is less than 1
      */
     public ChangeFeed changes(Position from) {
         return new ChangeFeed(this, router, from);
     }
 
-    /** Returns what the node that this client is connected to knows of group 0 and of itself. */
+    /** Returns the status of a connected node and its metadata group replica. Use {@link #node} to choose the node. */
     public NodeStatus status() {
         checkNotPolling();
         ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);
@@ -283,116 +386,135 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Returns a view of exactly one node of the cluster.
+     * Returns the API for reading from one specific node.
      *
-     * @param nodeId a member
-     * @return reads answered by this node only
+     * @param nodeId one of {@link #memberIds}
+     * @return a lightweight view that shares this client's resources
      */
     public NodeClient node(int nodeId) {
         return new NodeClient(this, router, nodeId);
     }
 
     /**
-     * Returns this client without waiting and without garbage.
+     * Creates a non-blocking, callback-based view of this client. Reuse it, because it preallocates a pool of reply
+     * handlers.
      *
-     * @param timeout how long each of its requests is tried; replaces the configured one
-     * @return a view with a deadline of its own
+     * @param timeout time limit for each of the view's requests, overriding {@link ClientConfig#requestTimeout()}
+     * @return a view that shares this client's connections and request slots
      */
     public CallbackClient callbacks(Duration timeout) {
         return new CallbackClient(core, timeout.toNanos());
     }
 
-    /** Returns the ids of the cluster's nodes as they were last told, ascending. */
+    /** Returns the last known ids of the cluster's nodes, in ascending order. */
     public List<Integer> memberIds() {
         return core.memberIds();
     }
 
-    /** Returns the leader of group 0 as this client knows it, or -1. */
+    /** Returns the node id of the metadata group's last known leader, or -1 if it is unknown. */
     public int leaderNodeId() {
         return core.leaderNodeId();
     }
 
-    /** Returns the node that writes go to now, or -1 while there is none. */
+    /**
+     * Returns the id of the metadata group's leader, or of the pinned node, if a session with it is open; otherwise
+     * -1.
+     */
     public int connectedNodeId() {
         return core.connectedNodeId();
     }
 
-    /** Returns the identity under which this client writes. */
+    /** Returns the configured or generated id that the cluster uses to deduplicate this client's writes. */
     public long clientId() {
         return clientId;
     }
 
-    /** Returns the highest sequence that was given to a write, or one less than the first. */
+    /**
+     * Returns the highest sequence number assigned to a write, or {@link ClientConfig#firstSequence()} minus one if
+     * there is none.
+     */
     public long lastSequence() {
         return core.lastSequence();
     }
 
     /**
-     * Lets the cluster forget the outcomes of no more writes than those up to a sequence. For a program that notes on disk which
-     * of its writes are done, and writes the others again under the same client id after a crash: call it before the first
-     * write and after each note. Without it, every outcome that this client has heard may be forgotten. At most {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} writes
-     * are sent beyond this sequence; further ones wait.
+     * Allows the cluster to discard this client's deduplication records only up to the given sequence number.
      *
-     * @param sequence at least one less than the first, and never less than before
+     * <p>By default, a record may be discarded as soon as the client has the write's outcome. An application that
+     * replays writes after a crash needs the records until it has persisted its own progress. It should call this
+     * method before its first write and after each checkpoint.
+     *
+     * <p>At most {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} writes are sent beyond this sequence number. Further
+     * writes wait until it is raised, or fail if they are {@link SequencedWrites}.
+     *
+     * @param sequence highest sequence number that will never be replayed; at least
+     *     {@link ClientConfig#firstSequence()} minus one, and never lower than in an earlier call
      */
     public void acknowledgeThrough(long sequence) {
         core.acknowledgeThrough(sequence);
     }
 
-    /** Returns the number of requests without an answer. */
+    /** Returns the number of request slots in use. */
     public int inFlight() {
         return core.inFlight();
     }
 
-    /** Returns what changes the cluster itself. */
+    /** Returns the API for managing cluster membership and replica placement. */
     public ClusterAdmin admin() {
         return new ClusterAdmin(router);
     }
 
-    /** Returns the group that owns a point by the newest table. */
+    /** Returns the group that owns a point according to the latest known shard table. */
     int groupOf(CollectionInfo collection, long id) {
         ShardTable table = router.table();
         return table.groupOf(table.shardOf(collection.id(), 0, id));
     }
 
-    /** Returns what an operator does with shards. */
+    /** Returns the API for migrating and rebalancing shards. */
     public ShardAdmin shards() {
         return new ShardAdmin(this, router);
     }
 
-    /** Returns writes whose sequences the program chooses, for exactly once over its restarts. */
+    /**
+     * Returns the API for writes with caller-assigned sequence numbers, which are deduplicated across application
+     * restarts.
+     */
     public SequencedWrites sequenced() {
         return new SequencedWrites(router);
     }
 
-    /** Returns the ids of the groups that hold points, ascending. */
+    /** Returns the last known ids of the data groups, in ascending order. The metadata group is not included. */
     public List<Integer> groupIds() {
         return RequestRouter.dataGroups(router.table()).boxed().toList();
     }
 
-    /** Returns the longest request that the nodes accept, bytes. */
+    /** Returns the maximum request size that the cluster accepts, in bytes. */
     public int maxMessageLength() {
         return core.maxMessageLength();
     }
 
-    /** Returns the most points of one batch. */
+    /** Returns the maximum number of points that the cluster accepts in one batch. */
     public int maxBatchPoints() {
         return core.maxBatchPoints();
     }
 
-    /** Returns how often a request was sent again since the client was opened. */
+    /** Returns the total number of times that this client has resent a request. */
     public long resends() {
         return core.resends();
     }
 
     void checkNotPolling() {
         if (core.isPollingThread()) {
-            throw new IllegalStateException("a blocking call on the client's own polling thread would wait for itself; "
-                    + "use the async form there");
+            throw new IllegalStateException("a blocking call on the client's polling thread would deadlock; " + "use the asynchronous method instead");
         }
     }
 
-    /** Fails what is in flight with CLIENT_CLOSED, tells the nodes, and frees threads and files. Idempotent. */
+    /**
+     * Closes all sessions and releases the client's threads and files. In-flight requests fail with
+     * {@code CLIENT_CLOSED}, although writes that were already sent may still be applied. Idempotent.
+     *
+     * @throws IllegalStateException if called on the polling thread
+     */
     @Override
     public void close() {
         core.close();
@@ -404,12 +526,12 @@ public final class GrapeClient implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(
-                    ErrorCode.TIMED_OUT, "Interrupted while waiting; the outcome is unknown.", interrupted);
+                    ErrorCode.TIMED_OUT, "interrupted while waiting for a response; the outcome is unknown", interrupted);
         } catch (ExecutionException | CompletionException failed) {
             if (failed.getCause() instanceof GrapeException refused) {
                 throw new GrapeException(refused.code(), String.valueOf(refused.getMessage()), refused);
             }
-            throw new GrapeException(ErrorCode.INTERNAL, "A request failed: " + failed.getCause(), failed);
+            throw new GrapeException(ErrorCode.INTERNAL, "request failed: " + failed.getCause(), failed);
         }
     }
 }

@@ -11,11 +11,14 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of a whole collection, of one group at a time, without waiting and without garbage.
+ * Non-blocking counts, scrolls, batch searches and change feeds on a single Raft group. Successful reads allocate
+ * nothing in steady state.
  *
- * <p>Where points are spread over several groups, the caller asks each of {@link GrapeClient#groupIds} and puts the answers together
- * as it needs them; {@link CollectionClient} does so for those who wait or use futures. Any thread may call; each method returns false,
- * and does nothing, when all places for requests in flight are taken. Obtained from {@link CallbackClient#group}; made once and kept.
+ * <p>To cover a whole collection, query each of {@link GrapeClient#groupIds} and merge the results, or use
+ * {@link CollectionClient}, which does that and also accounts for shard migrations. The backpressure and callback
+ * rules of {@link CallbackClient} apply.
+ *
+ * <p>Thread-safe. Obtain an instance from {@link CallbackClient#group} and reuse it.
  */
 public final class GroupCallbacks {
     private final RequestRouter router;
@@ -38,7 +41,7 @@ public final class GroupCallbacks {
                 new Pool<>(maxInFlight, ChangesReplyDecoder.TEMPLATE_ID, ChangeCursor::new, ChangeCursor::wrap);
     }
 
-    /** Replies of one kind that are free. */
+    /** A pool of reply handlers for one reply type, filled on demand. */
     private static final class Pool<C> {
         private final ManyToManyConcurrentArrayQueue<CursorReply<C>> spare;
         private final int templateId;
@@ -63,20 +66,28 @@ public final class GroupCallbacks {
         }
     }
 
-    /** Counts the live points of the group. */
+    /**
+     * Counts the collection's points in this group.
+     *
+     * @param consistency consistency level of the read
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
+     */
     @HotPath
     public boolean count(Consistency consistency, ReplyCallback<CountCursor> callback) {
         return send(router.request().count(collection).at(consistency), counts, callback);
     }
 
     /**
-     * Reads the group's next page of points by ascending unsigned id.
+     * Reads this group's next page of points, in ascending unsigned id order. All pages of a scroll come from the
+     * same snapshot. Concurrent scrolls each need their own offset and callback.
      *
-     * @param place       where the scroll stands; it has moved on when the callback is called
-     * @param limit       most points
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the moment must be; only the first page asks for it
-     * @param callback    hears the outcome; keep it with the place
+     * @param place the scroll's position, which is advanced before the callback is invoked
+     * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the snapshot; applies only to the first page
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean scroll(
@@ -89,14 +100,21 @@ public final class GroupCallbacks {
         return send(place.isStart() ? request : request.atLeast(place.index()), pages, callback);
     }
 
-    /** Hears a page of a scroll; to be extended by the caller. */
+    /**
+     * Receives the pages of a scroll and advances its {@link ScrollPlace}. Methods are called on the client's polling
+     * thread and must not block.
+     */
     public abstract static class ScrollCallback implements ReplyCallback<PointCursor> {
         private @Nullable ScrollPlace place;
 
-        /** Makes one. */
+        /** Constructor for subclasses. */
         protected ScrollCallback() {}
 
-        /** A page; the place stands behind it already. */
+        /**
+         * Called for each page, after the scroll's offset has advanced past it.
+         *
+         * @param page the page's points; valid only during this call
+         */
         protected abstract void onPage(PointCursor page);
 
         @Override
@@ -111,9 +129,14 @@ public final class GroupCallbacks {
     }
 
     /**
-     * Finds the group's k nearest points to each of several queries.
+     * Finds this group's {@code k} nearest points to each of several queries.
      *
-     * @param queries components of each, copied before this returns
+     * @param queries vectors with the collection's dimension; copied
+     * @param k maximum number of hits per query
+     * @param options search options, applied to every query
+     * @param consistency consistency level of the read
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean searchBatch(
@@ -127,9 +150,11 @@ public final class GroupCallbacks {
     }
 
     /**
-     * Reads what was written to the group, in all its collections, from an index of its log on.
+     * Reads one page of this group's committed changes, across all collections.
      *
-     * @param fromIndex first entry wanted, at least 1
+     * @param fromIndex first log index to read, at least 1
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     @HotPath
     public boolean changes(long fromIndex, ReplyCallback<ChangeCursor> callback) {
@@ -137,9 +162,11 @@ public final class GroupCallbacks {
     }
 
     /**
-     * Gives the collection another name. The bytes of the name are made anew: this is not done often.
+     * Renames the collection throughout the cluster. Unlike the other methods, this one allocates.
      *
-     * @param name that no other collection has
+     * @param name an unused name of 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
     public boolean rename(String name, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");

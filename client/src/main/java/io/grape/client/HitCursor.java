@@ -12,9 +12,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks the hits of one reply where it lies; allocates nothing.
+ * An allocation-free cursor over the hits of a search, best first. It reads directly from the reply buffer, and
+ * starts before the first hit.
  *
- * <p>Stands before the first hit when a callback receives it. Polling thread, during the callback only.
+ * <pre>{@code
+ * while (hits.next()) {
+ *     process(hits.id(), hits.score());
+ * }
+ * }</pre>
+ *
+ * <p>A cursor passed to a callback is valid only on the polling thread, until the callback returns. Copy any values
+ * that are needed later.
  */
 public final class HitCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -31,15 +39,15 @@ public final class HitCursor {
     private int count;
     private int ordinal;
 
-    /** Makes a cursor for replies that its owner has; the client hands out cursors of its own. */
+    /** Creates an empty cursor for use with {@link #wrap}. Callbacks receive a cursor from the client instead. */
     public HitCursor() {}
 
     /**
-     * Stands before the first hit of a reply.
+     * Positions this cursor before the first hit of a reply.
      *
-     * @param source holds the reply's frame, which was checked
-     * @param offset of its message header
-     * @return this
+     * @param source buffer that contains a validated {@code SearchReply} frame
+     * @param offset offset of the frame's message header
+     * @return this cursor
      */
     @HotPath
     public HitCursor wrap(DirectBuffer source, int offset) {
@@ -54,9 +62,9 @@ public final class HitCursor {
     }
 
     /**
-     * Goes to the next hit.
+     * Advances to the next hit.
      *
-     * @return false if there is none
+     * @return {@code false} if there are no more hits
      */
     @HotPath
     public boolean next() {
@@ -68,56 +76,59 @@ public final class HitCursor {
         return true;
     }
 
-    /** Returns how many hits there are. */
+    /** Returns the total number of hits. */
     public int count() {
         return count;
     }
 
-    /** Returns the lower 64 bits of the id of the hit that the cursor stands on. */
+    /** Returns the current hit's unsigned numeric id, or the low 64 bits of its UUID. */
     @HotPath
     public long id() {
         return buffer.getLong(hitOffset + ID_LEAST, ORDER);
     }
 
-    /** Returns the upper 64 bits of that id; zero for numeric ids. */
+    /** Returns the high 64 bits of the current hit's id, which are zero for a numeric id. */
     @HotPath
     public long idMost() {
         return buffer.getLong(hitOffset + ID_MOST, ORDER);
     }
 
-    /** Returns the inner product, cosine or distance of that hit, by the collection's metric. */
+    /** Returns the current hit's {@linkplain SearchHit#score() score}. */
     @HotPath
     public float score() {
         return buffer.getFloat(hitOffset + SCORE, ORDER);
     }
 
-    /** Returns the version of the write that stored that hit's point. */
+    /** Returns the current hit's {@linkplain StoredPoint#version() point version}. */
     @HotPath
     public long version() {
         return buffer.getLong(hitOffset + VERSION, ORDER);
     }
 
-    /** Returns the group that answered. */
+    /** Returns the id of the Raft group that served the search, or of the last to respond if there were several. */
     public int groupId() {
         return reply.groupId();
     }
 
-    /** Returns the index that the answer saw. */
+    /** Returns the log index at which {@link #groupId} served the search. */
     public long index() {
         return reply.index();
     }
 
-    /** Returns the points compared. */
+    /** Returns the number of points scanned. */
     public long scanned() {
         return reply.scanned();
     }
 
-    /** Returns whether these are certain to be the nearest; an answer of an older node always is. */
+    /**
+     * Returns whether the hits are guaranteed to be the true nearest neighbors. Replies from older nodes that omit
+     * this flag are always exact.
+     */
     public boolean exact() {
         return reply.exact() != BooleanType.FALSE;
     }
 
-    /** Returns the candidates kept in the graph; 0 if the graph was not asked. */
+    /** Returns the candidate list size of the graph search, or 0 if the graph index was not used. */
     public int ef() {
         return Math.max(0, reply.ef());
     }

@@ -4,10 +4,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads from exactly one node: what this replica, and no other, has applied.
+ * Reads from the replicas on one specific node, for example to monitor it or to compare replicas.
  *
- * <p>Any thread may call. A node that does not answer within the request timeout yields TIMED_OUT naming it. Obtained
- * from {@link GrapeClient#node}; it shares that client's thread and sockets and needs no closing.
+ * <p>Requests are never redirected. They fail with {@code TIMED_OUT} if the node does not respond within the request
+ * timeout.
+ *
+ * <p>Thread-safe. Obtain an instance from {@link GrapeClient#node}. It shares that client's resources and does not
+ * need to be closed.
  */
 public final class NodeClient {
     private final GrapeClient client;
@@ -20,28 +23,37 @@ public final class NodeClient {
         this.nodeId = nodeId;
     }
 
-    /** Returns the node that is asked. */
+    /** Returns the id of the node that serves the requests. */
     public int nodeId() {
         return nodeId;
     }
 
-    /** Returns what the node knows of group 0 and of itself. */
+    /** Returns the status of the node and its metadata group replica. */
     public NodeStatus status() {
         client.checkNotPolling();
         return GrapeClient.await(statusAsync());
     }
 
-    /** Returns what the node knows of group 0 and of itself, without waiting. */
+    /**
+     * Asynchronous version of {@link #status}.
+     *
+     * @return a future for the status
+     */
     public CompletableFuture<NodeStatus> statusAsync() {
         return statusAsync(RequestRouter.METADATA_GROUP);
     }
 
-    /** Returns what the node knows of one of its groups, without waiting. */
+    /**
+     * Asynchronously fetches the status of the node and one of its replicas.
+     *
+     * @param groupId a Raft group that has a replica on the node
+     * @return a future for the status
+     */
     public CompletableFuture<NodeStatus> statusAsync(int groupId) {
         return router.call(router.request().status(groupId).toNode(nodeId), ReplyDecoder::status);
     }
 
-    /** Returns the collections that the node has applied. */
+    /** Returns the collections in the node's local state, which may be stale. */
     public List<CollectionInfo> listCollections() {
         client.checkNotPolling();
         ClientRequest request = router.request().listCollections().at(Consistency.LOCAL);
@@ -49,12 +61,12 @@ public final class NodeClient {
     }
 
     /**
-     * Returns the nearest points that the node has applied.
+     * Searches the node's replicas with {@link Consistency#LOCAL}.
      *
-     * @param collection where to search
-     * @param query      components of the query
-     * @param k          how many
-     * @return the nearest, nearest first
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @return up to {@code k} hits, best first
      */
     public SearchResult search(CollectionInfo collection, float[] query, int k) {
         client.checkNotPolling();
@@ -62,13 +74,13 @@ public final class NodeClient {
     }
 
     /**
-     * Returns the nearest points on this node, at a consistency that it can give.
+     * Searches the node's replicas asynchronously.
      *
-     * @param collection  where to search
-     * @param query       components of the query
-     * @param k           how many
-     * @param consistency how new the answer must be
-     * @return the nearest, nearest first
+     * @param collection the target collection
+     * @param query vector with the collection's dimension; copied
+     * @param k maximum number of hits, from 1 to the server's limit
+     * @param consistency consistency level of the read; must be one that this node can serve
+     * @return a future for up to {@code k} hits, best first
      */
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency) {
@@ -77,12 +89,12 @@ public final class NodeClient {
     }
 
     /**
-     * Returns points by id as the node has applied them.
+     * Retrieves points from the node's replicas with {@link Consistency#LOCAL}.
      *
-     * @param collection  where to look
-     * @param ids         numeric ids
-     * @param withVectors return vectors and payloads too
-     * @return one for each id, in their order
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param withVectors whether to include vectors and payloads
+     * @return one entry per id, in request order, including entries for points that do not exist
      */
     public GetResult get(CollectionInfo collection, long[] ids, boolean withVectors) {
         client.checkNotPolling();
@@ -90,13 +102,13 @@ public final class NodeClient {
     }
 
     /**
-     * Returns points by id on this node, at a consistency that it can give.
+     * Retrieves points from the node's replicas asynchronously.
      *
-     * @param collection  where to look
-     * @param ids         numeric ids
-     * @param withVectors return vectors and payloads too
-     * @param consistency how new the answer must be
-     * @return one for each id, in their order
+     * @param collection the target collection
+     * @param ids at least one unsigned numeric id; copied
+     * @param withVectors whether to include vectors and payloads
+     * @param consistency consistency level of the read; must be one that this node can serve
+     * @return a future for the points, in request order
      */
     public CompletableFuture<GetResult> getAsync(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {

@@ -1,22 +1,22 @@
 package io.grape.client;
 
 /**
- * What one node knows of its group and of itself.
+ * The status of a node and of its replica of one Raft group.
  *
- * @param nodeId        the node
- * @param groupId       the group
- * @param leaderNodeId  leader as known there, or -1
- * @param term          current term
- * @param lastIndex     last entry of the log there
- * @param durableIndex  last entry that is on disk there by the sync policy
- * @param commitIndex   last entry known to be committed
- * @param appliedIndex  last entry applied
- * @param stateHash     hash of the applied state; equal on replicas at equal {@code appliedIndex}
- * @param points        live points of all collections
- * @param processId     process id of the node
- * @param syncPolicy    force, async or none
- * @param dataDirectory where its data lies
- * @param version       version of Grape
+ * @param nodeId id of the reporting node
+ * @param groupId id of the Raft group
+ * @param leaderNodeId the group's leader according to this node, or -1 if unknown
+ * @param term current Raft term
+ * @param lastIndex index of the last entry in the replica's log
+ * @param durableIndex highest index that is durable under the node's sync policy
+ * @param commitIndex highest index known to be committed
+ * @param appliedIndex highest index applied to the state machine
+ * @param stateHash hash of the applied state; identical on replicas with the same {@code appliedIndex}
+ * @param points number of points across all collections
+ * @param processId the node's operating system process id
+ * @param syncPolicy journal sync policy: {@code force}, {@code async} or {@code none}
+ * @param dataDirectory path of the node's data directory
+ * @param version the Grape version that the node runs
  */
 public record NodeStatus(
         int nodeId,
@@ -33,7 +33,7 @@ public record NodeStatus(
         String syncPolicy,
         String dataDirectory,
         String version) {
-    /** Returns whether the node leads its group, as it sees it. */
+    /** Returns whether the node considers itself the group's leader. */
     public boolean isLeader() {
         return nodeId == leaderNodeId;
     }

@@ -15,19 +15,32 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable batch of points to upsert; a batch is applied as a whole or not at all.
+ * A reusable batch of points for {@link GrapeClient#upsert}.
  *
- * <p>Not thread-safe. The client copies the batch before {@code upsert} or {@code upsertAsync} returns, so that it may
- * be cleared and filled again at once. After it has grown to its usual size it allocates nothing.
+ * <pre>{@code
+ * PointBatch batch = new PointBatch(3)
+ *         .add(1, new float[] {0.9f, 0.1f, 0f})
+ *         .add(2, new float[] {0f, 1f, 0f}).ifAbsent();
+ * client.upsert(films, batch);
+ * batch.clear();
+ * }</pre>
+ *
+ * <p>The batch copies vectors and payloads when they are added, and the client copies the batch when it is submitted,
+ * so both can be reused immediately. A reused batch allocates only when it needs to grow.
+ *
+ * <p>Not thread-safe.
  */
 public final class PointBatch {
-    /** Most points of one message, by the 16-bit count of its repeating group. */
+    /**
+     * The maximum number of points that the wire format's 16-bit count allows. {@link GrapeClient#maxBatchPoints()}
+     * may be lower.
+     */
     public static final int MAX_POINTS = 65_534;
 
-    /** Expected version of a point that is written whatever its version is; the default. */
+    /** The expected version that makes a write unconditional. This is the default. */
     public static final long ANY_VERSION = UpsertEncoder.PointsEncoder.expectedVersionNullValue();
 
-    /** Expected version of a point that must not exist: what {@link StoredPoint#version} says of an absent one. */
+    /** The expected version that requires a point not to exist. Equal to {@link StoredPoint#ABSENT}. */
     public static final long ABSENT_VERSION = StoredPoint.ABSENT;
 
     private static final int INITIAL_POINTS = 64;
@@ -45,76 +58,85 @@ public final class PointBatch {
     private int payloadBytes;
 
     /**
-     * @param dimension components of each vector, at least 1
+     * Creates an empty batch.
+     *
+     * @param dimension number of dimensions of each vector; must match the target collection
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} if {@code dimension} is less than 1
      */
     public PointBatch(int dimension) {
         if (dimension < 1) {
             throw new GrapeException(
-                    ErrorCode.DIMENSION_MISMATCH, "A vector has at least one component, not " + dimension + ".");
+                    ErrorCode.DIMENSION_MISMATCH, "dimension must be at least 1, but was " + dimension);
         }
         this.dimension = dimension;
         vectors.wrap(new byte[INITIAL_POINTS * dimension * Float.BYTES]);
     }
 
     /**
-     * Adds a point without payload.
+     * Adds a point with a numeric id and no payload.
      *
-     * @param id     numeric id, unsigned
-     * @param vector its components
-     * @return this
+     * @param id unsigned numeric id
+     * @param vector vector with the batch's dimension
+     * @return this batch
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
+     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
      */
     public PointBatch add(long id, float[] vector) {
         return add(0, id, vector, null);
     }
 
     /**
-     * Adds a point.
+     * Adds a point with a numeric id.
      *
-     * @param id      numeric id, unsigned
-     * @param vector  its components
-     * @param payload opaque bytes, or null
-     * @return this
+     * @param id unsigned numeric id
+     * @param vector vector with the batch's dimension
+     * @param payload opaque bytes to store with the point; {@code null} or empty for none
+     * @return this batch
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
+     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
      */
     public PointBatch add(long id, float[] vector, byte @Nullable [] payload) {
         return add(0, id, vector, payload);
     }
 
     /**
-     * Adds a point under a UUID.
+     * Adds a point with a UUID.
      *
-     * @param id      id
-     * @param vector  its components
-     * @param payload opaque bytes, or null
-     * @return this
+     * @param id the point's id
+     * @param vector vector with the batch's dimension
+     * @param payload opaque bytes to store with the point; {@code null} or empty for none
+     * @return this batch
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
+     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
      */
     public PointBatch add(UUID id, float[] vector, byte @Nullable [] payload) {
         return add(id.getMostSignificantBits(), id.getLeastSignificantBits(), vector, payload);
     }
 
     /**
-     * Adds a point under a 128-bit id.
+     * Adds a point with a 128-bit id. On failure, the batch is unchanged.
      *
-     * @param idMost  upper 64 bits; zero for numeric ids
-     * @param idLeast lower 64 bits
-     * @param vector  its components
-     * @param payload opaque bytes, or null
-     * @return this
-     * @throws GrapeException DIMENSION_MISMATCH or BATCH_TOO_LARGE; the batch is unchanged
+     * @param idMost high 64 bits of the id; zero for a numeric id
+     * @param idLeast low 64 bits of the id
+     * @param vector vector with the batch's dimension
+     * @param payload opaque bytes to store with the point; {@code null} or empty for none
+     * @return this batch
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
+     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
      */
     public PointBatch add(long idMost, long idLeast, float[] vector, byte @Nullable [] payload) {
         if (vector.length != dimension) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    "Point " + Long.toUnsignedString(idLeast) + " has " + vector.length
-                            + " components; the batch is for " + dimension + ".");
+                    "point " + Long.toUnsignedString(idLeast) + " has " + vector.length + " dimensions, but the batch expects " + dimension);
         }
         if (size == MAX_POINTS) {
             throw new GrapeException(
-                    ErrorCode.BATCH_TOO_LARGE, "A batch holds at most " + MAX_POINTS + " points; send it and go on.");
+                    ErrorCode.BATCH_TOO_LARGE, "a batch holds at most " + MAX_POINTS + " points; send and clear it before adding more");
         }
         ensureCapacity();
         int offset = size * dimension * Float.BYTES;
-        // Past the buffer, which would check its bounds for each component.
+        // Write directly to the array to avoid the buffer's bounds check on every element.
         byte[] bytes = vectors.byteArray();
         for (int i = 0; i < dimension; i++) {
             FLOATS.set(bytes, offset + i * Float.BYTES, vector[i]);
@@ -134,11 +156,16 @@ public final class PointBatch {
     }
 
     /**
-     * Makes the point that was added last conditional: compare-and-set. The batch is written only if every condition in it
-     * holds, and is refused with VERSION_MISMATCH otherwise. Conditions are judged by the state before the batch.
+     * Makes the most recently added point conditional on its current version (compare-and-set).
      *
-     * @param version that the point must have: what a read returned, or {@link #ABSENT_VERSION}
-     * @return this
+     * <p>Conditions are evaluated against the state before the batch. If one fails, the upsert fails with
+     * {@code VERSION_MISMATCH} and the Raft group that owns the point writes none of its part of the batch. Other
+     * groups may still commit their parts.
+     *
+     * @param version the expected {@link StoredPoint#version()}, {@link #ABSENT_VERSION} or {@link #ANY_VERSION}
+     * @return this batch
+     * @throws GrapeException with {@code MALFORMED_MESSAGE} if {@code version} is invalid
+     * @throws IndexOutOfBoundsException if the batch is empty
      */
     public PointBatch ifVersion(long version) {
         RequestChecks.expectedVersion(version);
@@ -147,9 +174,11 @@ public final class PointBatch {
     }
 
     /**
-     * Makes the point that was added last conditional: it must not exist.
+     * Requires that the most recently added point does not exist yet. Equivalent to
+     * {@code ifVersion(ABSENT_VERSION)}.
      *
-     * @return this
+     * @return this batch
+     * @throws IndexOutOfBoundsException if the batch is empty
      */
     public PointBatch ifAbsent() {
         return ifVersion(ABSENT_VERSION);
@@ -183,9 +212,9 @@ public final class PointBatch {
     }
 
     /**
-     * Forgets all points and keeps the memory.
+     * Removes all points, retaining the allocated capacity.
      *
-     * @return this
+     * @return this batch
      */
     public PointBatch clear() {
         size = 0;
@@ -198,31 +227,31 @@ public final class PointBatch {
         return size;
     }
 
-    /** Returns whether there is no point. */
+    /** Returns whether the batch contains no points. */
     public boolean isEmpty() {
         return size == 0;
     }
 
-    /** Returns the components of each vector. */
+    /** Returns the number of dimensions of each vector. */
     public int dimension() {
         return dimension;
     }
 
     /**
-     * Returns the lower 64 bits of a point's id.
+     * Returns the low 64 bits of a point's id.
      *
-     * @param ordinal 0 to {@code size() - 1}
-     * @return the numeric id
+     * @param ordinal the point's index in the batch, 0 to {@code size() - 1}
+     * @return the unsigned numeric id, or the low half of a UUID
      */
     public long id(int ordinal) {
         return idsLeast[checkOrdinal(ordinal)];
     }
 
     /**
-     * Returns the upper 64 bits of a point's id.
+     * Returns the high 64 bits of a point's id.
      *
-     * @param ordinal 0 to {@code size() - 1}
-     * @return zero for numeric ids
+     * @param ordinal the point's index in the batch, 0 to {@code size() - 1}
+     * @return the high half of a UUID, or zero for a numeric id
      */
     public long idMost(int ordinal) {
         return idsMost[checkOrdinal(ordinal)];
@@ -232,18 +261,21 @@ public final class PointBatch {
         return Objects.checkIndex(ordinal, size);
     }
 
-    /** Returns the length of the message that carries this batch, header included, in bytes. */
+    /**
+     * Returns the size in bytes of an upsert request for this batch, which must not exceed
+     * {@link GrapeClient#maxMessageLength()}.
+     */
     public long encodedLength() {
         return encodedLength(size, dimension, payloadBytes);
     }
 
     /**
-     * Returns the length of a message that carries a batch, header included.
+     * Computes the size of an upsert request.
      *
-     * @param points       number of points
-     * @param dimension    components of each vector
-     * @param payloadBytes bytes of all payloads together
-     * @return bytes
+     * @param points number of points
+     * @param dimension number of dimensions of each vector
+     * @param payloadBytes total size of all payloads in bytes
+     * @return the size in bytes, including the message header
      */
     public static long encodedLength(int points, int dimension, long payloadBytes) {
         return MessageHeaderEncoder.ENCODED_LENGTH
@@ -256,7 +288,7 @@ public final class PointBatch {
                 + payloadBytes;
     }
 
-    /** Writes the repeating group and the two data fields; the caller has written the fixed block. */
+    /** Encodes the repeating group, vectors and payloads. The caller encodes the fixed block. */
     void encodeInto(UpsertEncoder encoder) {
         UpsertEncoder.PointsEncoder points = encoder.pointsCount(size);
         for (int i = 0; i < size; i++) {

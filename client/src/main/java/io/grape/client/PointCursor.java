@@ -13,14 +13,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks the points of one reply where it lies; allocates nothing.
+ * An allocation-free cursor over the points returned by a get or a scroll. It starts before the first point, and
+ * reads directly from the reply buffer, which has this layout:
  *
  * <pre>
- * reply = header, fixed block, points group, vectors (length, then dimension x float32 for each present point),
- *         payloads (length, then one after the other)
+ * message header and fixed block
+ * points    id, version and payload length of each point
+ * vectors   total length, then dimension x float32 for each point that exists
+ * payloads  total length, then the concatenated payloads
  * </pre>
  *
- * <p>Stands before the first point when a callback receives it. Polling thread, during the callback only.
+ * <p>A cursor passed to a callback is valid only on the polling thread, until the callback returns. Copy any values
+ * that are needed later.
  */
 public final class PointCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -43,15 +47,15 @@ public final class PointCursor {
     private int payloadLength;
     private int payloadsEnd;
 
-    /** Makes a cursor for replies that its owner has; the client hands out cursors of its own. */
+    /** Creates an empty cursor for use with {@link #wrap}. Callbacks receive a cursor from the client instead. */
     public PointCursor() {}
 
     /**
-     * Stands before the first point of a reply.
+     * Positions this cursor before the first point of a reply.
      *
-     * @param source holds the reply's frame, which was checked
-     * @param offset of its message header
-     * @return this
+     * @param source buffer that contains a validated {@code GetReply} frame
+     * @param offset offset of the frame's message header
+     * @return this cursor
      */
     @HotPath
     public PointCursor wrap(DirectBuffer source, int offset) {
@@ -74,10 +78,10 @@ public final class PointCursor {
     }
 
     /**
-     * Goes to the next point.
+     * Advances to the next point.
      *
-     * @return false if there is none
-     * @throws GrapeException MALFORMED_MESSAGE if vectors and payloads are fewer than the points say
+     * @return {@code false} if there are no more points
+     * @throws GrapeException with {@code MALFORMED_MESSAGE} if the point's vector or payload is truncated
      */
     @HotPath
     public boolean next() {
@@ -101,48 +105,51 @@ public final class PointCursor {
 
     private static GrapeException contradiction() {
         return new GrapeException(
-                ErrorCode.MALFORMED_MESSAGE, "A reply holds fewer vectors or payload bytes than its points say.");
+                ErrorCode.MALFORMED_MESSAGE, "reply contains fewer vector or payload bytes than its points declare");
     }
 
-    /** Returns how many points there are, absent ones too. */
+    /** Returns the total number of entries, including those for points that do not exist. */
     public int count() {
         return count;
     }
 
-    /** Returns the lower 64 bits of the id of the point that the cursor stands on. */
+    /** Returns the current point's unsigned numeric id, or the low 64 bits of its UUID. */
     @HotPath
     public long id() {
         return buffer.getLong(pointOffset + ID_LEAST, ORDER);
     }
 
-    /** Returns the upper 64 bits of that id; zero for numeric ids. */
+    /** Returns the high 64 bits of the current point's id, which are zero for a numeric id. */
     @HotPath
     public long idMost() {
         return buffer.getLong(pointOffset + ID_MOST, ORDER);
     }
 
-    /** Returns the version of the write that stored that point, or {@link StoredPoint#ABSENT}. */
+    /**
+     * Returns the current point's {@linkplain StoredPoint#version() version}, or {@link StoredPoint#ABSENT} if it
+     * does not exist.
+     */
     @HotPath
     public long version() {
         return buffer.getLong(pointOffset + VERSION, ORDER);
     }
 
-    /** Returns whether the replica holds that point. */
+    /** Returns whether the current point exists. */
     @HotPath
     public boolean isPresent() {
         return version() != StoredPoint.ABSENT;
     }
 
-    /** Returns the components of each vector; 0 if vectors were not asked for. */
+    /** Returns the number of dimensions of each vector, or 0 if vectors were not requested. */
     public int dimension() {
         return reply.dimension();
     }
 
     /**
-     * Copies that point's vector.
+     * Copies the current point's vector.
      *
-     * @param target at least {@link #dimension} long
-     * @return how many components were copied; 0 if the point is absent or vectors were not asked for
+     * @param target destination array with at least {@link #dimension} elements
+     * @return the number of elements copied; 0 if the point does not exist or vectors were not requested
      */
     @HotPath
     public int copyVector(float[] target) {
@@ -153,17 +160,19 @@ public final class PointCursor {
         return components;
     }
 
-    /** Returns the bytes of that point's payload; 0 if it has none. */
+    /**
+     * Returns the length of the current point's payload in bytes, or 0 if it has none or payloads were not requested.
+     */
     @HotPath
     public int payloadLength() {
         return payloadLength;
     }
 
     /**
-     * Copies that point's payload.
+     * Copies the current point's payload.
      *
-     * @param target at least {@link #payloadLength} long
-     * @return how many bytes were copied
+     * @param target destination array of at least {@link #payloadLength} bytes
+     * @return the number of bytes copied
      */
     @HotPath
     public int copyPayload(byte[] target) {
@@ -171,35 +180,38 @@ public final class PointCursor {
         return payloadLength;
     }
 
-    /** Returns the group that answered. */
+    /** Returns the id of the Raft group that served the read, or of the last to respond if there were several. */
     public int groupId() {
         return reply.groupId();
     }
 
-    /** Returns the index that the answer saw. */
+    /** Returns the log index at which {@link #groupId} served the read. */
     public long index() {
         return reply.index();
     }
 
-    /** Returns whether points follow this page of a scroll. */
+    /** Returns whether the scroll has more pages after this one. */
     @HotPath
     public boolean moreFollow() {
         return reply.more() == 1;
     }
 
-    /** Returns the moment that all pages of the scroll are of. */
+    /** Returns the sequence number of the snapshot that the scroll reads. */
     @HotPath
     long moment() {
         return reply.moment();
     }
 
-    /** Returns the lower half of the id of the last point, wherever the cursor stands; there must be one. */
+    /**
+     * Returns the low 64 bits of the last point's id, regardless of the cursor's position. The page must not be
+     * empty.
+     */
     @HotPath
     long lastId() {
         return buffer.getLong(lastOffset() + ID_LEAST, ORDER);
     }
 
-    /** Returns the upper half of it. */
+    /** Returns the high 64 bits of the last point's id. The page must not be empty. */
     @HotPath
     long lastIdMost() {
         return buffer.getLong(lastOffset() + ID_MOST, ORDER);

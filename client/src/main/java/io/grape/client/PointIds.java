@@ -5,9 +5,10 @@ import io.grape.codecs.sbe.ErrorCode;
 import java.util.UUID;
 
 /**
- * Ids of points, numbers or UUIDs, in an order. Immutable.
+ * An immutable list of point ids.
  *
- * <p>A number is unsigned and is the UUID whose upper half is zero.
+ * <p>A point id has 128 bits and is given as either a UUID or an unsigned 64-bit number. The number {@code n} and
+ * {@code new UUID(0, n)} identify the same point.
  */
 public final class PointIds {
     private final long[] most;
@@ -18,12 +19,22 @@ public final class PointIds {
         this.least = least;
     }
 
-    /** Returns numeric ids. */
+    /**
+     * Creates a list of numeric ids.
+     *
+     * @param ids unsigned numeric ids; copied
+     * @return the ids in the given order
+     */
     public static PointIds of(long... ids) {
         return new PointIds(new long[ids.length], ids.clone());
     }
 
-    /** Returns UUIDs. */
+    /**
+     * Creates a list of UUIDs.
+     *
+     * @param ids the UUIDs; copied
+     * @return the ids in the given order
+     */
     public static PointIds of(UUID... ids) {
         long[] most = new long[ids.length];
         long[] least = new long[ids.length];
@@ -35,10 +46,11 @@ public final class PointIds {
     }
 
     /**
-     * Reads an id as people write it; a number is the UUID whose upper half is zero.
+     * Parses a point id.
      *
-     * @param text a number from 0 to 2^64-1, or a UUID
-     * @throws GrapeException INVALID_CONFIGURATION if it is neither
+     * @param text a decimal number from 0 to 2^64-1, or a UUID
+     * @return the id as a UUID, whose high 64 bits are zero for a number
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the text is not a valid id
      */
     public static UUID parse(String text) {
         try {
@@ -46,17 +58,23 @@ public final class PointIds {
         } catch (IllegalArgumentException neither) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "'" + text + "' is no id: neither a number from 0 to 2^64-1 nor a UUID",
+                    "'" + text + "' is not a valid point id: expected a number from 0 to 2^64-1 or a UUID",
                     neither);
         }
     }
 
-    /** Returns an id as people write it. */
+    /**
+     * Formats a point id in the form that {@link #parse} accepts.
+     *
+     * @param idMost high 64 bits of the id; zero for a numeric id
+     * @param idLeast low 64 bits of the id
+     * @return an unsigned decimal number if the high bits are zero, otherwise a UUID string
+     */
     public static String text(long idMost, long idLeast) {
         return idMost == 0 ? Long.toUnsignedString(idLeast) : new UUID(idMost, idLeast).toString();
     }
 
-    /** Returns how many there are. */
+    /** Returns the number of ids. */
     public int size() {
         return least.length;
     }

@@ -1,9 +1,10 @@
 package io.grape.client;
 
 /**
- * A place in a group's log: what "as new as" is measured in.
+ * A position in a Raft group's log. Positions are comparable only within the same group.
  *
- * @param groupId group that committed the entry
- * @param index   index of the entry in the group's log
+ * @param groupId id of the Raft group
+ * @param index index of an entry in that group's log
+ * @see Consistency#atLeast(Position)
  */
 public record Position(int groupId, long index) {}

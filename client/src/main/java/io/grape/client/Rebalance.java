@@ -5,17 +5,18 @@ import io.grape.shards.rebalance.MoveState;
 import java.util.List;
 
 /**
- * A plan of which shards move between groups, and how it is doing, as the leader of group 0 said.
+ * A shard rebalancing plan and its progress, as reported by the metadata group's leader.
  *
- * @param runId           of the plan that runs or ran last; 0 before the first
- * @param isRunning       whether it is being carried out
- * @param isPaused        whether no further shard begins to move
- * @param isAutomatic     whether the leader begins plans by itself
- * @param underReplicated groups that lack a replica: no shard begins to move while there is one
- * @param atATime         shards that may be moving at a time
- * @param etaMs           milliseconds until it is done, at the pace so far; -1 if nobody can say
- * @param moves           in their order; at most 1024
- * @param text            of a plan, for people: deviations before and after, and the bound
+ * @param runId id of the current or most recent run; 0 if there has been none
+ * @param isRunning whether the plan is being executed
+ * @param isPaused whether starting new migrations is suspended
+ * @param isAutomatic whether the leader starts rebalancing automatically
+ * @param underReplicated number of under-replicated groups; no migration starts unless this is 0
+ * @param atATime maximum number of concurrent migrations
+ * @param etaMs estimated time to completion in milliseconds, based on the rate so far; -1 if unknown
+ * @param moves the migrations in execution order; at most 1024
+ * @param text human-readable summary of the plan, with the imbalance before and after it and the bound
+ * @see ShardAdmin
  */
 public record Rebalance(
         long runId,
@@ -27,35 +28,40 @@ public record Rebalance(
         long etaMs,
         List<Move> moves,
         String text) {
-    /** Copies the list. */
+    /** Creates a plan with an unmodifiable copy of {@code moves}. */
     public Rebalance {
         moves = List.copyOf(moves);
     }
 
     /**
-     * One shard.
+     * The planned migration of one shard.
      *
-     * @param shard     that moves
-     * @param from      group that owned it when the plan was made
-     * @param to        group that is to own it
-     * @param reason    why
-     * @param state     how far it is
-     * @param bytes     of the shard; 0 if nobody has counted yet
-     * @param bytesDone of those that the destination holds
+     * @param shard the shard number
+     * @param from the group that owned the shard when the plan was created
+     * @param to the destination group
+     * @param reason the planner's reason for the move
+     * @param state current state of the move
+     * @param bytes size of the shard in bytes; 0 if not yet measured
+     * @param bytesDone bytes copied to the destination so far
      */
     public record Move(int shard, int from, int to, MoveReason reason, MoveState state, long bytes, long bytesDone) {}
 
-    /** Returns how many moves are in a state. */
+    /**
+     * Counts the moves in a given state.
+     *
+     * @param state the state to match
+     * @return the number of matching moves
+     */
     public int count(MoveState state) {
         return (int) moves.stream().filter(move -> move.state() == state).count();
     }
 
-    /** Returns the bytes of all shards. */
+    /** Returns the total size of the shards in the plan, in bytes. */
     public long bytes() {
         return moves.stream().mapToLong(Move::bytes).sum();
     }
 
-    /** Returns how many of them are where they are to be. */
+    /** Returns the total number of bytes copied so far. */
     public long bytesDone() {
         return moves.stream().mapToLong(Move::bytesDone).sum();
     }

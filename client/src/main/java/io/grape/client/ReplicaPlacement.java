@@ -4,11 +4,11 @@ import io.grape.codecs.sbe.ReplicaRole;
 import java.util.List;
 
 /**
- * Where the replicas of the groups stand, and where they should, as the leader of group 0 knows it. Immutable.
+ * An immutable snapshot of the current and desired replica placement, as returned by {@link ClusterAdmin#placement}.
  *
- * @param nodes    of the cluster, and those that were removed and have yet to leave it
- * @param metadata the nodes that vote in group 0, are to vote there, or leave it
- * @param groups   that hold points
+ * @param nodes the cluster's nodes, including those whose removal is in progress
+ * @param metadata the current, joining and leaving voters of the metadata group
+ * @param groups the data groups
  */
 public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Group> groups) {
     public ReplicaPlacement {
@@ -18,39 +18,39 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
     }
 
     /**
-     * A node.
+     * A node of the cluster.
      *
-     * @param nodeId     its number
-     * @param isDraining whether its replicas are to go elsewhere, or it leaves
+     * @param nodeId the node's id
+     * @param isDraining whether the node is being drained or removed
      */
     public record Node(int nodeId, boolean isDraining) {}
 
-    /** How far a group is. */
+    /** The lifecycle phase of a data group. */
     public enum Phase {
-        /** Its members come together. */
+        /** The group is bootstrapping its initial members. */
         FORMING,
-        /** It may own shards. */
+        /** The group is active and may own shards. */
         SERVING,
-        /** Its shards are to go to other groups. */
+        /** The group's shards are being migrated to other groups. */
         RETIRING,
-        /** It owns nothing and serves nobody. */
+        /** The group owns no shards and serves no requests. */
         PARKED,
-        /** It owned nothing when its nodes went for good; its number is not used again. */
+        /** The group permanently lost its nodes while it owned no shards. Its id is never reused. */
         LOST,
-        /** A phase of a newer version. */
+        /** The server reported a phase that this client version does not recognize. */
         UNKNOWN
     }
 
     /**
-     * A group.
+     * The placement of one data group.
      *
-     * @param groupId            its number
-     * @param home               node that it was made for
-     * @param phase              how far it is
-     * @param isPinned           whether a person chose its nodes
-     * @param shards             shards that it owns
-     * @param configurationIndex version of its members; -1 if no leader has named them yet
-     * @param replicas           its nodes
+     * @param groupId the group's id
+     * @param home the node for which the group was created
+     * @param phase the group's lifecycle phase
+     * @param isPinned whether an operator chose the group's nodes
+     * @param shards number of shards that the group owns
+     * @param configurationIndex version of the group's membership; -1 if no leader has reported it yet
+     * @param replicas the group's current and planned replicas
      */
     public record Group(
             int groupId,
@@ -64,36 +64,54 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
             replicas = List.copyOf(replicas);
         }
 
-        /** Returns whether its members are those that are wanted. */
+        /** Returns whether the group's actual membership matches its desired membership. */
         public boolean isSettled() {
             return configurationIndex >= 0 && areVoters(replicas);
         }
 
-        /** Returns whether the node is a member, or is to be one. */
+        /**
+         * Checks whether the group is placed on a node.
+         *
+         * @param nodeId the node's id
+         * @return whether the node has a current or planned replica of this group
+         */
         public boolean names(int nodeId) {
             return replicas.stream().anyMatch(replica -> replica.nodeId() == nodeId);
         }
     }
 
     /**
-     * A node of a group.
+     * A current or planned replica of a group.
      *
-     * @param nodeId its number
-     * @param role   what it is in the group
+     * @param nodeId the node that hosts the replica
+     * @param role the replica's membership role
      */
     public record Replica(int nodeId, ReplicaRole role) {}
 
-    /** Returns the groups that have a replica on a node, or are to have one. */
+    /**
+     * Finds the data groups that are placed on a node.
+     *
+     * @param nodeId the node's id
+     * @return the groups with a current or planned replica on the node
+     */
     public List<Group> groupsOf(int nodeId) {
         return groups.stream().filter(group -> group.names(nodeId)).toList();
     }
 
-    /** Returns whether the node is one of the cluster, or has yet to leave it. */
+    /**
+     * Checks whether a node belongs to the cluster.
+     *
+     * @param nodeId the node's id
+     * @return whether the node is a member, even if its removal is in progress
+     */
     public boolean hasNode(int nodeId) {
         return nodes.stream().anyMatch(node -> node.nodeId() == nodeId);
     }
 
-    /** Returns whether every group stands where it should, group 0 too. Before that a new node does not make up for the loss of another. */
+    /**
+     * Returns whether every group, including the metadata group, has its desired membership. Until then, do not rely
+     * on a newly added node for fault tolerance.
+     */
     public boolean isSettled() {
         return areVoters(metadata) && groups.stream().allMatch(Group::isSettled);
     }

@@ -3,24 +3,24 @@ package io.grape.client;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * Hears the outcome of one request of {@link GroupCallbacks}: exactly one of the two is called, once, on the polling thread, unless the
- * request was cancelled. It must not block.
+ * Receives the outcome of a {@link GroupCallbacks} request. Each request produces exactly one result or error, unless
+ * it is cancelled. Methods are called on the client's polling thread and must not block.
  *
- * @param <C> walks the reply
+ * @param <C> the type of cursor that exposes the reply
  */
 public interface ReplyCallback<C> extends Cancellable {
     /**
-     * The request was answered.
+     * Called when the request succeeds.
      *
-     * @param reply stands at its beginning; valid during this call
+     * @param reply cursor positioned at the start of the reply; valid only during this call
      */
     void onReply(C reply);
 
     /**
-     * The request was refused, or has no outcome that could be learnt in time.
+     * Called when the request fails or times out.
      *
-     * @param code why; {@link RetryAdvice#of} says what to do
-     * @param text for people
+     * @param code the error code; see {@link RetryAdvice#of}
+     * @param text human-readable description of the error
      */
     void onError(ErrorCode code, String text);
 }

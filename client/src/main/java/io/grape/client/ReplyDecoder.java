@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** Turns checked reply frames into results; stateless. Offsets are those of the message header. */
+/** Decodes validated reply frames into result objects. Each {@code offset} is that of the frame's message header. */
 final class ReplyDecoder {
     private ReplyDecoder() {}
 

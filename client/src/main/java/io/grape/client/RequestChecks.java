@@ -3,21 +3,20 @@ package io.grape.client;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
-/** Refuses, before anything is sent, what no node would accept. Stateless. */
+/** Client-side validation, which rejects invalid requests before they are sent. */
 final class RequestChecks {
     private RequestChecks() {}
 
     static void batch(CollectionInfo collection, PointBatch batch, int maxBatchPoints, int maxMessageLength) {
         if (batch.isEmpty()) {
-            throw new GrapeException(ErrorCode.EMPTY_BATCH, "The batch holds no point.");
+            throw new GrapeException(ErrorCode.EMPTY_BATCH, "batch contains no points");
         }
-        dimension("The batch", batch.dimension(), collection);
+        dimension("batch", batch.dimension(), collection);
         count(batch.size(), maxBatchPoints);
         if (batch.encodedLength() > maxMessageLength) {
             throw new GrapeException(
                     ErrorCode.BATCH_TOO_LARGE,
-                    "The batch takes " + batch.encodedLength() + " bytes and the cluster accepts " + maxMessageLength
-                            + " in one message; send fewer points at a time.");
+                    "batch is " + batch.encodedLength() + " bytes long, but the maximum message length is " + maxMessageLength + "; send fewer points per batch");
         }
     }
 
@@ -25,8 +24,7 @@ final class RequestChecks {
         if (dimension != collection.dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    what + " has " + dimension + " components and collection '" + collection.name() + "' has "
-                            + collection.dimension() + ".");
+                    what + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects " + collection.dimension());
         }
     }
 
@@ -34,8 +32,7 @@ final class RequestChecks {
         if (points > maxBatchPoints) {
             throw new GrapeException(
                     ErrorCode.BATCH_TOO_LARGE,
-                    points + " points are more than the " + maxBatchPoints
-                            + " that the cluster accepts in one batch; send fewer at a time.");
+                    "request has " + points + " points, but the maximum is " + maxBatchPoints + "; use smaller batches");
         }
     }
 
@@ -43,13 +40,13 @@ final class RequestChecks {
         if (options.idCount() > SearchOptions.MAX_IDS) {
             throw new GrapeException(
                     ErrorCode.INVALID_FILTER,
-                    options.idCount() + " ids are more than the " + SearchOptions.MAX_IDS + " that a search may name.");
+                    "search filter has " + options.idCount() + " ids, but the maximum is " + SearchOptions.MAX_IDS);
         }
     }
 
     static void ids(long[] ids) {
         if (ids.length == 0) {
-            throw new GrapeException(ErrorCode.EMPTY_BATCH, "Name at least one id.");
+            throw new GrapeException(ErrorCode.EMPTY_BATCH, "at least one id is required");
         }
         count(ids.length, PointBatch.MAX_POINTS);
     }
@@ -59,7 +56,7 @@ final class RequestChecks {
         if (versions.length != ids.length) {
             throw new GrapeException(
                     ErrorCode.MALFORMED_MESSAGE,
-                    versions.length + " versions are expected of " + ids.length + " points.");
+                    "expected one version per id, but got " + versions.length + " versions for " + ids.length + " ids");
         }
         for (long version : versions) {
             expectedVersion(version);
@@ -68,7 +65,7 @@ final class RequestChecks {
 
     static void expectedVersion(long version) {
         if (version < PointBatch.ABSENT_VERSION && version != PointBatch.ANY_VERSION) {
-            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, version + " is no version of a point.");
+            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, "invalid expected version " + version + "; use a version returned by a read, ABSENT_VERSION or ANY_VERSION");
         }
     }
 
@@ -76,7 +73,7 @@ final class RequestChecks {
         if (length > maxMessageLength) {
             throw new GrapeException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "The request is " + length + " bytes long, but the maximum is " + maxMessageLength + ".");
+                    "request is " + length + " bytes long, but the maximum is " + maxMessageLength);
         }
     }
 }

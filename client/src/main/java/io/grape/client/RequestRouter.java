@@ -38,6 +38,8 @@ final class RequestRouter {
     private final ReentrantLock multiSlotLock = new ReentrantLock();
 
     /**
+     * Creates a router.
+     *
      * @param mayWait whether callers wait for free request slots
      * @param timeoutNs the limit on that wait and, separately, on each request
      */
@@ -61,7 +63,7 @@ final class RequestRouter {
     ShardTable table() {
         ShardTable table = core.table();
         if (table == null) {
-            throw new GrapeException(ErrorCode.NOT_OWNER, "The shard table has not been received yet. Retry shortly.");
+            throw new GrapeException(ErrorCode.NOT_OWNER, "the shard table has not been received yet; retry shortly");
         }
         return table;
     }
@@ -93,7 +95,7 @@ final class RequestRouter {
         if (group == SlotRoute.SEVERAL) {
             throw new GrapeException(
                     ErrorCode.NOT_OWNER,
-                    "The points belong to several groups, but a sequenced write must go to one. Split them by group.");
+                    "a sequenced write must target one group, but its points span several; split them by group");
         }
         var reply = new FutureReply<WriteResult>(request.operation().replyTemplateId(), ReplyDecoder::write);
         RequestSlot slot = core.acquire(timeoutNs);
@@ -171,8 +173,7 @@ final class RequestRouter {
         if (count > core.maxInFlight()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "The request spans " + count + " groups, but maxInFlight is " + core.maxInFlight()
-                            + ". Increase maxInFlight.");
+                    "request spans " + count + " groups, but maxInFlight is " + core.maxInFlight() + "; increase maxInFlight");
         }
         if (mayWait) {
             core.letRepeatedGoFirst();
@@ -183,7 +184,7 @@ final class RequestRouter {
         boolean needsLock = !(mayWait && core.isPollingThread());
         if (needsLock && !tryLock()) {
             if (mayWait) {
-                throw new GrapeException(ErrorCode.BACK_PRESSURE, "No request slot is free; nothing was sent.");
+                throw new GrapeException(ErrorCode.BACK_PRESSURE, "no request slot is free; nothing was sent");
             }
             return null;
         }

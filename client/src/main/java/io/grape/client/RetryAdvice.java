@@ -3,26 +3,32 @@ package io.grape.client;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * What a caller can do about an error: the one small taxonomy over all codes.
+ * Classifies error codes by how a caller should respond to them.
  *
- * <p>The client itself already follows {@link #ANOTHER_NODE}, {@link #LATER} and {@link #SAME_SEQUENCE} until the
- * request's deadline, so what reaches the caller is mostly the rest.
+ * <p>The client already retries {@link #ANOTHER_NODE}, {@link #LATER} and {@link #SAME_SEQUENCE} errors until the
+ * request's deadline, so applications mostly see timeouts and the other categories.
  */
 public enum RetryAdvice {
-    /** Another node may answer now: the leader moved, or this node stops. */
-    ANOTHER_NODE("ask another node"),
-    /** The same request may succeed after a pause. */
-    LATER("try again after a pause"),
-    /** The outcome is unknown; only a retry with the same client id and sequence is safe. */
-    SAME_SEQUENCE("the outcome is unknown: read it back, or write it again if doing it twice is harmless"),
-    /** The outcome is unknown and asking again cannot tell: the cluster has forgotten this client's older writes. */
-    READ_BACK("the outcome is unknown and a retry cannot tell: read it back"),
-    /** The request can never succeed as it is. */
+    /** Retry on another node, for example because leadership has changed or the node is shutting down. */
+    ANOTHER_NODE("retry on another node"),
+    /** The condition is temporary. Retry the same request after a delay. */
+    LATER("retry after a delay"),
+    /**
+     * The write may have been applied. A retry is deduplicated only if it uses the same client id and sequence
+     * number; calling a {@link GrapeClient} method again assigns a new number.
+     */
+    SAME_SEQUENCE("the outcome is unknown: read the data to check, or repeat the write if it is idempotent"),
+    /**
+     * The write may have been applied, and the cluster has discarded its deduplication record. Read the data to find
+     * out.
+     */
+    READ_BACK("the outcome is unknown and a retry cannot be deduplicated: read the data to check"),
+    /** The request cannot succeed unless it is changed. */
     CHANGE_REQUEST("correct the request"),
-    /** An operator must act: limits, disks, credentials, configuration. */
-    OPERATOR("an operator must act: see the text"),
-    /** A defect, or the client is closed; a retry cannot help. */
-    NEVER("a retry cannot help");
+    /** An operator must resolve a problem with limits, storage, credentials or configuration. */
+    OPERATOR("operator action is required: see the error message"),
+    /** Retrying cannot help, because an internal error occurred or the client is closed. */
+    NEVER("do not retry");
 
     private final String text;
 
@@ -30,21 +36,21 @@ public enum RetryAdvice {
         this.text = text;
     }
 
-    /** Returns the advice in words. */
+    /** Returns a human-readable description of the advice. */
     public String text() {
         return text;
     }
 
-    /** Returns whether sending the same request again can succeed. */
+    /** Returns whether resending the unchanged request can succeed. */
     public boolean isRetryable() {
         return this == ANOTHER_NODE || this == LATER || this == SAME_SEQUENCE;
     }
 
     /**
-     * Returns the advice for a code.
+     * Classifies an error code.
      *
-     * @param code of a {@link io.grape.codecs.GrapeException}
-     * @return what to do
+     * @param code the code from a {@link io.grape.codecs.GrapeException} or an error callback
+     * @return the recommended response
      */
     public static RetryAdvice of(ErrorCode code) {
         return switch (code) {

@@ -211,9 +211,9 @@ final class ScatterGather implements ReplyHandler {
 
     private GrapeException deadlineExceeded(boolean isPartlySent) {
         if (isPartlySent) {
-            return new GrapeException(ErrorCode.TIMED_OUT, "The deadline passed before all groups could be queried.");
+            return new GrapeException(ErrorCode.TIMED_OUT, "the deadline passed before all groups could be queried");
         }
-        String text = "Shards migrated, and the request could not be resent before its deadline. Retry it.";
+        String text = "the request could not be resent before its deadline after a shard migration; retry it";
         return new GrapeException(ErrorCode.NOT_OWNER, lastRejection == null ? text : lastRejection);
     }
 
@@ -267,7 +267,7 @@ final class ScatterGather implements ReplyHandler {
             lastRejection = text;
             scheduleAttempt();
         } else if (code == ErrorCode.TIMED_OUT && lastRejection != null) {
-            fail(code, text + " An earlier attempt was rejected: " + lastRejection);
+            fail(code, text + "; an earlier attempt was rejected: " + lastRejection);
         } else {
             fail(code, text);
         }

@@ -56,7 +56,7 @@ final class ScrollCall implements ScatterGather.GroupSelector {
         return unreadShards()
                 .map(table::groupOf)
                 .min()
-                .orElseThrow(() -> new GrapeException(ErrorCode.MALFORMED_MESSAGE, "The cursor has no unread shards."));
+                .orElseThrow(() -> new GrapeException(ErrorCode.MALFORMED_MESSAGE, "scroll cursor has no unread shards"));
     }
 
     private IntStream unreadShards() {

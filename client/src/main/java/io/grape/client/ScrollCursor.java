@@ -3,34 +3,39 @@ package io.grape.client;
 import java.util.List;
 
 /**
- * Where a scroll goes on. A program may keep it, and go on with it from another process: any replica gives the same next page.
+ * An immutable continuation token for {@link CollectionClient#scrollPage}.
  *
- * @param moment     state that all pages of a pass are of, as its first page named it; -1 before that page
- * @param position   of the group that is read: what the moment is at or after; group -1 before the first page of a pass
- * @param afterMost  upper half of the last id that was given
- * @param afterLeast lower half of it
- * @param read       shards that were read to their end, 64 in each number, the lowest bit for the lowest shard
- * @param reading    shards that the pass reads, likewise
+ * <p>A cursor is not tied to a client or a replica, so it can be saved and resumed in another process for as long as
+ * its snapshot is available. A scroll consists of passes, each over one snapshot of one Raft group. Applications need
+ * not interpret the fields.
+ *
+ * @param moment sequence number of the current pass's snapshot; -1 before its first page
+ * @param position log position that a replica must have applied to serve the snapshot; its group id is -1 before the
+ *     first page of a pass
+ * @param afterMost high 64 bits of the last id returned
+ * @param afterLeast low 64 bits of the last id returned
+ * @param read the shards that have been fully read, in the format of {@link java.util.BitSet#toLongArray()}
+ * @param reading the shards covered by the current pass, in the same format
  */
 public record ScrollCursor(
         long moment, Position position, long afterMost, long afterLeast, List<Long> read, List<Long> reading) {
     private static final long NO_MOMENT = -1;
 
-    /** Before the first page: the lowest id, of the newest moment. */
+    /** The cursor that starts a new scroll. */
     public static final ScrollCursor START = after(List.of());
 
-    /** Copies the lists. */
+    /** Creates a cursor with unmodifiable copies of the lists. */
     public ScrollCursor {
         read = List.copyOf(read);
         reading = List.copyOf(reading);
     }
 
-    /** Returns the cursor that begins another pass. */
+    /** Returns a cursor that starts a new pass and skips the given shards. */
     static ScrollCursor after(List<Long> read) {
         return new ScrollCursor(NO_MOMENT, new Position(-1, 0), 0, 0, read, List.of());
     }
 
-    /** Returns whether no page of the pass was read yet. */
+    /** Returns whether the next page is the first of a pass. */
     public boolean isStart() {
         return moment == NO_MOMENT;
     }

@@ -3,14 +3,14 @@ package io.grape.client;
 import java.util.List;
 
 /**
- * Some points of a scroll, by ascending unsigned id.
+ * One page returned by {@link CollectionClient#scrollPage}.
  *
- * @param points in order of their ids
- * @param next   where the next page begins
- * @param isLast no point follows
+ * @param points the points in ascending unsigned id order; may be empty even if more pages follow
+ * @param next the cursor for the next page
+ * @param isLast whether the scroll is complete
  */
 public record ScrollPage(List<StoredPoint> points, ScrollCursor next, boolean isLast) {
-    /** Copies the list, so that the page cannot change. */
+    /** Creates a page with an unmodifiable copy of {@code points}. */
     public ScrollPage {
         points = List.copyOf(points);
     }

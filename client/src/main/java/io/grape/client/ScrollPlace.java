@@ -3,8 +3,10 @@ package io.grape.client;
 import io.grape.platform.HotPath;
 
 /**
- * Where a scroll of {@link GroupCallbacks} stands; one for a scroll, used for all of its pages. Changed on the polling thread before
- * the callback of each page, and read when the next one is asked for.
+ * The mutable position of a {@link GroupCallbacks#scroll}. Use the same instance for all pages of a scroll.
+ *
+ * <p>Not thread-safe. The polling thread updates the offset before each page's callback, so do not access it while a
+ * page is in flight.
  */
 public final class ScrollPlace {
     private boolean isStart = true;
@@ -14,10 +16,14 @@ public final class ScrollPlace {
     private long afterMost;
     private long afterLeast;
 
-    /** Stands before the lowest id. */
+    /** Creates an offset positioned before the first point. */
     public ScrollPlace() {}
 
-    /** Goes back to before the lowest id; the next page is of a new moment. */
+    /**
+     * Rewinds to the start. The next page is read from a new snapshot.
+     *
+     * @return this offset
+     */
     public ScrollPlace reset() {
         isStart = true;
         isAtEnd = false;
@@ -25,12 +31,12 @@ public final class ScrollPlace {
         return this;
     }
 
-    /** Returns whether the last page was read. */
+    /** Returns whether the last page has been read. */
     public boolean isAtEnd() {
         return isAtEnd;
     }
 
-    /** Goes behind a page, whose cursor stands at its beginning and does so again afterwards. */
+    /** Advances past a page without moving the page's cursor. */
     @HotPath
     void pass(PointCursor page) {
         if (isStart) {

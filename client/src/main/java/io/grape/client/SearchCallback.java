@@ -2,20 +2,23 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.ErrorCode;
 
-/** Hears the one outcome of a search, on the polling thread; must not block. */
+/**
+ * Receives the outcome of a {@link CallbackClient} search. Each request produces exactly one result or error, unless
+ * it is cancelled. Methods are called on the client's polling thread and must not block.
+ */
 public interface SearchCallback extends Cancellable {
     /**
-     * The search was answered.
+     * Called when the search succeeds.
      *
-     * @param hits nearest first; valid during this call
+     * @param hits the hits, best first; valid only during this call
      */
     void onHits(HitCursor hits);
 
     /**
-     * The search was refused or not answered in time.
+     * Called when the search fails or times out.
      *
-     * @param code why; {@link RetryAdvice#of} says what to do
-     * @param text for people
+     * @param code the error code; see {@link RetryAdvice#of}
+     * @param text human-readable description of the error
      */
     void onError(ErrorCode code, String text);
 }

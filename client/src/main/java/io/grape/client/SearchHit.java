@@ -1,15 +1,16 @@
 package io.grape.client;
 
 /**
- * One of the nearest points.
+ * A point that matched a search. Use {@link GrapeClient#get} to fetch its vector and payload.
  *
- * @param idMost  upper 64 bits of the id; zero for numeric ids
- * @param idLeast lower 64 bits of the id
- * @param score   inner product, cosine or distance, by the collection's metric
- * @param version of the write that stored the point, as {@link StoredPoint#version}
+ * @param idMost high 64 bits of the id; zero for a numeric id
+ * @param idLeast low 64 bits of the id
+ * @param score depending on the collection's metric, the dot product or cosine similarity (higher is better) or the
+ *     Euclidean distance (lower is better)
+ * @param version the point's {@linkplain StoredPoint#version() version}
  */
 public record SearchHit(long idMost, long idLeast, float score, long version) {
-    /** Returns the numeric id (unsigned); meaningful when {@code idMost} is zero. */
+    /** Returns the unsigned numeric id. For a UUID, this is only the low 64 bits. */
     public long id() {
         return idLeast;
     }

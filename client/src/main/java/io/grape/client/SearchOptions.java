@@ -8,17 +8,21 @@ import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * What a search may be told besides its vector and k. Immutable, so it can be made once and used for every search.
+ * Optional search parameters. Instances are immutable and can be shared; each method returns a modified copy.
+ *
+ * <pre>{@code
+ * SearchOptions options = SearchOptions.DEFAULT.withEf(200).withScoreLimit(0.8f).denying(42);
+ * }</pre>
  */
 public final class SearchOptions {
-    /** What a search is without options: approximate where the collection has a graph, among all points. */
+    /** An unfiltered search, which is approximate if the collection has a graph index. */
     public static final SearchOptions DEFAULT =
             new SearchOptions(false, 0, Float.NaN, IdFilter.NONE, PointIds.of(new long[0]));
 
-    /** Compares every point, and is certain to return the nearest. */
+    /** An unfiltered, exhaustive search, which returns the true nearest neighbors. */
     public static final SearchOptions EXACT = DEFAULT.exact();
 
-    /** Most ids that may be allowed or denied. */
+    /** The maximum number of ids in a filter. A search with more fails with {@code INVALID_FILTER}. */
     public static final int MAX_IDS = 4096;
 
     private final boolean exact;
@@ -35,53 +39,72 @@ public final class SearchOptions {
         this.ids = ids;
     }
 
-    /** The same, but comparing every point. */
+    /**
+     * Requests an exhaustive search, which is slower on large collections but returns the true nearest neighbors.
+     *
+     * @return a modified copy of these options
+     */
     public SearchOptions exact() {
         return new SearchOptions(true, ef, scoreLimit, filter, ids);
     }
 
     /**
-     * The same with another width of the search through the graph.
+     * Sets {@code ef}, the size of the candidate list in a graph search. Higher values improve recall at the cost of
+     * latency.
      *
-     * @param candidates kept while searching: more is slower and finds more of the true neighbours; 0 for the node's choice
+     * @param candidates the list size, or 0 to let the server choose
+     * @return a modified copy of these options
      */
     public SearchOptions withEf(int candidates) {
         return new SearchOptions(exact, candidates, scoreLimit, filter, ids);
     }
 
     /**
-     * The same, returning no point that scores worse.
+     * Excludes hits that score worse than a threshold.
      *
-     * @param worst least inner product or cosine, or largest distance, by the collection's metric; NaN for no limit
+     * @param worst the minimum dot product or cosine similarity, or the maximum Euclidean distance; NaN for no limit
+     * @return a modified copy of these options
      */
     public SearchOptions withScoreLimit(float worst) {
         return new SearchOptions(exact, ef, worst, filter, ids);
     }
 
     /**
-     * The same among these points only.
+     * Restricts the search to the given points, replacing any previous id filter.
      *
-     * @param allowed numeric ids, 1 to {@value #MAX_IDS}
+     * @param allowed 1 to {@value #MAX_IDS} numeric ids; copied
+     * @return a modified copy of these options
      */
     public SearchOptions allowing(long... allowed) {
         return allowing(PointIds.of(allowed));
     }
 
-    /** As the other, for ids of any kind. */
+    /**
+     * Restricts the search to the given points, replacing any previous id filter.
+     *
+     * @param allowed 1 to {@value #MAX_IDS} numeric ids or UUIDs
+     * @return a modified copy of these options
+     */
     public SearchOptions allowing(PointIds allowed) {
         return new SearchOptions(exact, ef, scoreLimit, IdFilter.ALLOW, allowed);
     }
 
     /**
-     * The same without these points.
+     * Excludes the given points from the search, replacing any previous id filter.
      *
-     * @param denied numeric ids, 1 to {@value #MAX_IDS}
+     * @param denied 1 to {@value #MAX_IDS} numeric ids; copied
+     * @return a modified copy of these options
      */
     public SearchOptions denying(long... denied) {
         return denying(PointIds.of(denied));
     }
 
-    /** As the other, for ids of any kind. */
+    /**
+     * Excludes the given points from the search, replacing any previous id filter.
+     *
+     * @param denied 1 to {@value #MAX_IDS} numeric ids or UUIDs
+     * @return a modified copy of these options
+     */
     public SearchOptions denying(PointIds denied) {
         return new SearchOptions(exact, ef, scoreLimit, IdFilter.DENY, denied);
     }
@@ -111,11 +134,7 @@ public final class SearchOptions {
         return ids.size();
     }
 
-    /**
-     * Writes length and ids as a request carries them.
-     *
-     * @return the offset behind them
-     */
+    /** Encodes the filter's ids with a length prefix, and returns the end offset. */
     @HotPath
     int encodeIds(MutableDirectBuffer buffer, int offset) {
         int count = ids.size();

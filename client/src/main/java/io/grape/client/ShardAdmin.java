@@ -3,7 +3,11 @@ package io.grape.client;
 import io.grape.codecs.sbe.RebalanceWish;
 import io.grape.shards.ShardTable;
 
-/** What an operator does with shards. Any thread; waits for answers, so not for a reply's callback. */
+/**
+ * Manages shard migration and rebalancing. Obtain an instance from {@link GrapeClient#shards}.
+ *
+ * <p>Thread-safe. All methods except {@link #table} block, so they must not be called on the client's polling thread.
+ */
 public final class ShardAdmin {
     private static final int NO_GROUP = -1;
 
@@ -15,54 +19,73 @@ public final class ShardAdmin {
         this.router = router;
     }
 
-    /** Returns the newest shard table that this client holds. It learns of a newer one within a moment. */
+    /** Returns the client's cached shard table, which is refreshed in the background about once per second. */
     public ShardTable table() {
         return router.table();
     }
 
     /**
-     * Asks for a shard to be handed to another group. Returns as soon as the leader of group 0 has taken it up: the table
-     * tells when it has moved.
+     * Starts migrating a shard to another group. Returns once the metadata group's leader has accepted the request;
+     * the migration is complete when {@link #table} shows the new owner.
      *
-     * @param shard   0 to below the number of shards
-     * @param groupId that is to own it
-     * @throws io.grape.codecs.GrapeException INVALID_CONFIGURATION for a shard or a group that there is not
+     * @param shard the shard number, from 0 to the shard count minus one
+     * @param groupId the destination group
+     * @throws io.grape.codecs.GrapeException with {@code INVALID_CONFIGURATION} if the shard or the group does not
+     *     exist
      */
     public void move(int shard, int groupId) {
         client.checkNotPolling();
         GrapeClient.await(router.call(router.request().moveShard(shard, groupId), ReplyDecoder::write));
     }
 
-    /** Gives up the migration of a shard; without effect once it is committed. */
+    /**
+     * Aborts a shard's migration. Has no effect once the change of ownership has been committed.
+     *
+     * @param shard the shard number
+     */
     public void giveUp(int shard) {
         client.checkNotPolling();
         GrapeClient.await(router.call(router.request().moveShard(shard, NO_GROUP), ReplyDecoder::write));
     }
 
-    /** Returns what a rebalancing would move now, and why; moves nothing. */
+    /**
+     * Computes a rebalancing plan without executing it.
+     *
+     * @return the moves that would be made now, and their reasons
+     */
     public Rebalance plan() {
         return ask(RebalanceWish.PLAN);
     }
 
     /**
-     * Begins to carry out a plan. Returns as soon as the log of group 0 has it: {@link #rebalance} tells how it is
-     * doing. A plan that runs already is returned instead; one without moves is not begun.
+     * Starts rebalancing, unless a run is already in progress or no shard needs to move. Returns once the metadata
+     * group has committed the plan; use {@link #rebalance} to monitor it.
+     *
+     * @return the new plan, or the one that is already running
      */
     public Rebalance run() {
         return ask(RebalanceWish.RUN);
     }
 
-    /** Lets no further shard begin to move by a plan, until {@link #resume}; moves that go on are finished. */
+    /**
+     * Pauses rebalancing until {@link #resume} is called. Migrations that have already started run to completion.
+     *
+     * @return the plan and its progress
+     */
     public Rebalance pause() {
         return ask(RebalanceWish.PAUSE);
     }
 
-    /** Goes on. */
+    /**
+     * Resumes rebalancing after {@link #pause}.
+     *
+     * @return the plan and its progress
+     */
     public Rebalance resume() {
         return ask(RebalanceWish.RESUME);
     }
 
-    /** Returns the plan that runs or ran last, and how it is doing. */
+    /** Returns the current or most recent rebalancing plan and its progress. */
     public Rebalance rebalance() {
         return ask(RebalanceWish.STATUS);
     }

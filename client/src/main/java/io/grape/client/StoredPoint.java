@@ -3,29 +3,29 @@ package io.grape.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point as a replica holds it, or the news that it holds none of this id.
+ * A point read from a collection, or a placeholder for an id that does not exist.
  *
- * <p>The arrays belong to the caller who received the result.
+ * <p>The caller owns the arrays. As in any record, {@code equals} compares them by identity.
  *
- * @param idMost  upper 64 bits of the id; zero for numeric ids
- * @param idLeast lower 64 bits of the id
- * @param version of the write that stored it, which rises with each write of the point: its log index, as long as the shard has
- *     never moved; or {@link #ABSENT}
- * @param vector  its components; null if absent or not asked for
- * @param payload its payload; null if absent, not asked for, or stored without one
+ * @param idMost high 64 bits of the id; zero for a numeric id
+ * @param idLeast low 64 bits of the id
+ * @param version a number that increases with every write to the point, for use with {@link PointBatch#ifVersion}, or
+ *     {@link #ABSENT}; equal to the write's log index if the shard has never migrated
+ * @param vector the vector; {@code null} if the point does not exist or vectors were not requested
+ * @param payload the payload; {@code null} if the point does not exist, has no payload, or vectors were not requested
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record StoredPoint(
         long idMost, long idLeast, long version, float @Nullable [] vector, byte @Nullable [] payload) {
-    /** Version of a point that the replica does not hold. */
+    /** The version reported for a point that does not exist. */
     public static final long ABSENT = -1;
 
-    /** Returns the numeric id (unsigned); meaningful when {@code idMost} is zero. */
+    /** Returns the unsigned numeric id. For a UUID, this is only the low 64 bits. */
     public long id() {
         return idLeast;
     }
 
-    /** Returns whether the replica holds the point. */
+    /** Returns whether the point exists. */
     public boolean isPresent() {
         return version != ABSENT;
     }

@@ -2,32 +2,37 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.ErrorCode;
 
-/** Hears the one outcome of a write, on the polling thread; must not block. */
+/**
+ * Receives the outcome of a write. Exactly one of {@link #onWritten} and {@link #onError} is called per request,
+ * unless the request is cancelled before it is sent. Methods are called on the client's polling thread and must not
+ * block.
+ */
 public interface WriteCallback extends Cancellable {
     /**
-     * The write is committed and applied, in all groups that it was divided over.
+     * Called when every group involved has committed and applied the write.
      *
-     * @param groupId   group that committed it, the last of several
-     * @param index     index of its entry; with the group the position to read it back at
-     * @param changed   points stored or removed
-     * @param duplicate an earlier attempt had been applied already
+     * @param groupId the group that committed the write, or the last to respond if there were several
+     * @param index the write's index in that group's log
+     * @param changed total number of points written or deleted
+     * @param duplicate whether an earlier attempt had already been applied
      */
     void onWritten(int groupId, long index, int changed, boolean duplicate);
 
     /**
-     * One of the groups that the write was divided over has committed its part; called for each before the outcome, and not at
-     * all for a write of one group.
+     * Called, before the final outcome, for each group that commits its part of a multi-group write. Not called for a
+     * single-group write. The default implementation does nothing.
      *
-     * @param groupId group that committed it
-     * @param index   index of its entry
+     * @param groupId the group that committed the part
+     * @param index the part's index in that group's log
      */
     default void onPart(int groupId, long index) {}
 
     /**
-     * The write was refused, or its outcome is unknown if the code is TIMED_OUT.
+     * Called when the write fails. After {@code TIMED_OUT}, the write may or may not have been applied. A multi-group
+     * write may have committed in some groups; see {@link #onPart}.
      *
-     * @param code why; {@link RetryAdvice#of} says what to do
-     * @param text for people
+     * @param code the error code; see {@link RetryAdvice#of}
+     * @param text human-readable description of the error
      */
     void onError(ErrorCode code, String text);
 }

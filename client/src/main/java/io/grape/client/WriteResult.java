@@ -3,21 +3,21 @@ package io.grape.client;
 import java.util.List;
 
 /**
- * A write that is committed and applied.
+ * The result of a write that has been committed and applied.
  *
- * @param position  where it stands in the log; the last of {@code positions}
- * @param changed   points stored or removed in all groups; the collection id after a collection was created
- * @param duplicate an earlier attempt of the same write had been applied already, and this is its outcome
- * @param positions where each group's part of it stands; pass them to {@link Consistency#atLeast(List)} to read it back on any
- *                  replica
+ * @param position the last element of {@code positions}
+ * @param changed total number of points written or deleted; for a collection creation, the collection's id
+ * @param duplicate whether an earlier attempt had already been applied, in which case this is its original result
+ * @param positions the write's log position in each group involved; pass these to {@link Consistency#atLeast(List)}
+ *     to read the write from any replica
  */
 public record WriteResult(Position position, int changed, boolean duplicate, List<Position> positions) {
-    /** Copies the list. */
+    /** Creates a result with an unmodifiable copy of {@code positions}. */
     public WriteResult {
         positions = List.copyOf(positions);
     }
 
-    /** A write of one group. */
+    /** Creates the result of a write that involved a single group. */
     public WriteResult(Position position, int changed, boolean duplicate) {
         this(position, changed, duplicate, List.of(position));
     }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What an operator asks of a scripted node. */
+/** Tests the admin APIs against a scripted node. */
 class AdminScenario extends ClientFixture {
     @Test
     void shardsAreMovedAndMovesGivenUpByTheLeaderOfGroupZero() {
@@ -52,7 +52,7 @@ class AdminScenario extends ClientFixture {
             admin.addNode(4, "host:9004");
             admin.removeNode(2);
             admin.forceRemoveNode(3);
-            assertThatThrownBy(() -> admin.addNode(5, " ")).hasMessageContaining("has an endpoint");
+            assertThatThrownBy(() -> admin.addNode(5, " ")).hasMessageContaining("requires an endpoint");
         }
         List<String> sent = new ArrayList<>();
         for (Request each : cluster.requests) {

@@ -15,7 +15,7 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** One outcome for one callback, and the reply is free again whatever the callback does. */
+/** Verifies that each callback receives one outcome and that the handler always returns to its pool. */
 class CallbackReplyTest {
     private static final UnsafeBuffer WRITTEN = new UnsafeBuffer(ReplyFrames.write(1, 2, 33, 4, true));
     private static final UnsafeBuffer FOUND =
@@ -62,11 +62,9 @@ class CallbackReplyTest {
         assertIsFree();
         assertThat(heard.lines)
                 .containsExactly(
-                        "INTERNAL A reply of template 42 does not answer this request.",
-                        "INTERNAL A reply of template " + WriteReplyDecoder.TEMPLATE_ID
-                                + " does not answer this request.",
-                        "INTERNAL A reply of template " + SearchReplyDecoder.TEMPLATE_ID
-                                + " does not answer this request.");
+                        "INTERNAL unexpected reply template 42",
+                        "INTERNAL unexpected reply template " + WriteReplyDecoder.TEMPLATE_ID,
+                        "INTERNAL unexpected reply template " + SearchReplyDecoder.TEMPLATE_ID);
     }
 
     @Test
@@ -74,14 +72,14 @@ class CallbackReplyTest {
         GetCallback failing = new GetCallback() {
             @Override
             public void onPoints(PointCursor points) {
-                throw new IllegalStateException("of the caller");
+                throw new IllegalStateException("callback failure");
             }
 
             @Override
             public void onError(ErrorCode code, String text) {}
         };
         reply.forGet(failing);
-        assertThatThrownBy(() -> answer(GetReplyDecoder.TEMPLATE_ID, GOT)).hasMessage("of the caller");
+        assertThatThrownBy(() -> answer(GetReplyDecoder.TEMPLATE_ID, GOT)).hasMessage("callback failure");
         assertIsFree();
     }
 
@@ -113,7 +111,7 @@ class CallbackReplyTest {
     @Test
     void anOutcomeOfNoRequestIsABug() {
         assertThatThrownBy(() -> reply.onError(ErrorCode.TIMED_OUT, "late"))
-                .hasMessageContaining("An outcome came for no request: late")
+                .hasMessageContaining("reply handler has no pending request: late")
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
     }

@@ -15,9 +15,9 @@ import java.util.UUID;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The feed of changes against a scripted node that holds a log. */
+/** Tests {@link ChangeFeed} against a scripted node. */
 class ChangeFeedScenario extends ClientFixture {
-    /** The five kinds of writes as a log holds them. */
+    /** Returns one encoded log entry for each of the five write types. */
     static List<byte[]> writes() {
         ClientRequest request = new ClientRequest();
         List<byte[]> frames = new ArrayList<>();
@@ -91,7 +91,7 @@ class ChangeFeedScenario extends ClientFixture {
         startNodes(1);
         cluster.script = (node, request) -> {
             long from = read(request).fromIndex();
-            // Entries 1 to 9 changed nothing, entry 9 is read with one that did, and the log ends at 10.
+            // Entry 9 is the only change, and the log ends at index 10.
             if (from < 9) {
                 node.reply(request, GroupFrames.changes(request, 10, from + 4, from, List.of()));
             } else if (from == 9) {
@@ -145,12 +145,12 @@ class ChangeFeedScenario extends ClientFixture {
             cluster.script = (node, request) -> node.reply(
                     request, GroupFrames.changes(request, 3, 4, 3, List.of(GroupFrames.count(request, 1, 1, 1))));
             assertThatThrownBy(() -> feed.poll(Duration.ZERO))
-                    .hasMessageContaining("a change of template 131")
+                    .hasMessageContaining("unknown change template 131")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MALFORMED_MESSAGE));
             assertThat(feed.next()).isEqualTo(new Position(1, 3));
             assertThatThrownBy(() -> client.changes(new Position(1, 0)))
-                    .hasMessageContaining("begins at index 1, not 0")
+                    .hasMessageContaining("must be at least 1, but was 0")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION));
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Scripted nodes over real Aeron on the loopback, and what the tests of the client share. */
+/** Base class for client tests that run against scripted nodes over Aeron on the loopback interface. */
 abstract class ClientFixture {
     static final CollectionInfo WORDS = new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 0);
     static DriverHandle driver;
@@ -22,7 +22,7 @@ abstract class ClientFixture {
     final FakeNode.Shared cluster = new FakeNode.Shared();
     final List<FakeNode> nodes = new ArrayList<>();
 
-    /** Writes down what every callback hears. */
+    /** Records each outcome as a line of text. */
     static final class Heard implements WriteCallback, SearchCallback, GetCallback {
         final List<String> lines = new CopyOnWriteArrayList<>();
 
@@ -92,7 +92,7 @@ abstract class ClientFixture {
                 .requestTimeout(Duration.ofSeconds(20));
     }
 
-    /** As {@link #config}, for tests that count what was sent: nothing is sent again because a machine was slow. */
+    /** Like {@link #config}, but with a long attempt timeout so that a slow machine does not cause resends. */
     ClientConfig.Builder patient() {
         return config().attemptTimeout(Duration.ofSeconds(10));
     }

@@ -26,7 +26,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What is asked of a collection as a whole, against a scripted node that leads two data groups. */
+/** Tests {@link CollectionClient} against a scripted node that leads two data groups. */
 class CollectionClientScenario extends ClientFixture {
     private GrapeClient connect() {
         cluster.groups = 2;
@@ -85,7 +85,7 @@ class CollectionClientScenario extends ClientFixture {
             assertCode(ErrorCode.UNKNOWN_COLLECTION, () -> words.count(Consistency.LOCAL));
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> words.count(Consistency.LOCAL))
-                    .hasMessageContaining("Expected reply template " + 131)
+                    .hasMessageContaining("expected reply template " + 131)
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
         }
@@ -94,7 +94,7 @@ class CollectionClientScenario extends ClientFixture {
     private static final long[] ONE = GroupFrames.idsOf(WORDS.id(), 1, 3);
     private static final long TWO = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
 
-    /** Gives two ids, then one, of group 1, and one and then nothing of group 2. */
+    /** Serves pages of two ids and one id for group 1, and of one id and no ids for group 2. */
     private static void scroll(FakeNode node, Request request) {
         ScrollDecoder scroll = new ScrollDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
         int group = scroll.groupId();
@@ -277,7 +277,7 @@ class CollectionClientScenario extends ClientFixture {
         };
         try (GrapeClient client = connect()) {
             CollectionInfo renamed = client.on(WORDS).rename("wörter");
-            // Each of the two groups says that it holds 5 points.
+            // Each of the two groups reports 5 points.
             assertThat(renamed).isEqualTo(new CollectionInfo(7, "wörter", 2, Metric.COSINE, ElementType.FLOAT32, 10));
             cluster.script = (node, request) -> node.refuse(request, ErrorCode.COLLECTION_EXISTS, -1, -1);
             assertCode(ErrorCode.COLLECTION_EXISTS, () -> client.on(WORDS).rename("other"));

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConnectorTest {
-    /** Returns where the media drivers of this process's clients live. */
+    /** Returns the media driver directories that belong to this process. */
     private static List<Path> driverDirectories() throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path parent : List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))) {
@@ -27,7 +27,7 @@ class ConnectorTest {
         return found;
     }
 
-    /** Who tries again until a name is known would fill the shared memory with a driver for each attempt. */
+    /** Otherwise, a caller that retries until a host name resolves would fill shared memory with leaked drivers. */
     @Test
     void aClientThatCannotListenAsItIsToldLeavesNoDriverBehind() throws IOException {
         List<Path> before = driverDirectories();

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Requests whose points belong to two data groups, against a scripted node that leads both. */
+/** Tests requests that span two data groups, against a scripted node that leads both. */
 class DividedCallsScenario extends ClientFixture {
     private static final long[] OF_ONE = GroupFrames.idsOf(WORDS.id(), 1, 2);
     private static final long[] OF_TWO = GroupFrames.idsOf(WORDS.id(), 2, 2);
@@ -131,7 +131,7 @@ class DividedCallsScenario extends ClientFixture {
         };
         try (GrapeClient client = connect(8)) {
             assertThatThrownBy(() -> client.upsert(WORDS, mixed()))
-                    .hasMessageContaining("1 of the 2 groups that the batch was divided over have committed")
+                    .hasMessageContaining("1 of the 2 groups involved in the write committed")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.VERSION_MISMATCH));
         }
@@ -141,7 +141,7 @@ class DividedCallsScenario extends ClientFixture {
     void pointsOfTwoGroupsComeInTheOrderInWhichTheyWereAsked() {
         cluster.script = (node, request) -> {
             boolean isFirst = GroupFrames.groupOf(request) == 1;
-            // Their versions are ten times the ids.
+            // Each point's version is ten times its id.
             node.reply(
                     request,
                     isFirst
@@ -184,7 +184,7 @@ class DividedCallsScenario extends ClientFixture {
             assertThat(found.positions()).containsExactlyInAnyOrder(new Position(1, 41), new Position(2, 42));
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
-                    .hasMessageContaining("Expected reply template")
+                    .hasMessageContaining("expected reply template")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
         }
@@ -197,16 +197,16 @@ class DividedCallsScenario extends ClientFixture {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(
                 patient().requestTimeout(Duration.ofSeconds(2)).build())) {
-            // The deadline is for answers, not for the way to the nodes.
+            // Warm up the connection so that its setup does not count against the deadline.
             cluster.script = (node, request) -> find(node, request, ShardCover.of(GroupFrames.TWO, 1));
             client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL);
             cluster.requests.clear();
             cluster.script = (node, request) -> find(node, request, oneLess);
             assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
-                    .hasMessageContaining("Group 1 served different shards")
+                    .hasMessageContaining("group 1 served different shards")
                     .isInstanceOfSatisfying(
                             GrapeException.class,
-                            // Whether the deadline passes during an attempt or between two is chance.
+                            // The code depends on whether the deadline passes during or between attempts.
                             e -> assertThat(e.code()).isIn(ErrorCode.NOT_OWNER, ErrorCode.TIMED_OUT));
             assertThat(cluster.requests).hasSizeGreaterThan(2);
         }
@@ -237,7 +237,7 @@ class DividedCallsScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(
                 patient().requestTimeout(Duration.ofSeconds(1)).build())) {
             assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
-                    .hasMessageContaining("An earlier attempt was rejected: Group 1 served different shards")
+                    .hasMessageContaining("an earlier attempt was rejected: group 1 served different shards")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT));
         }
@@ -259,10 +259,10 @@ class DividedCallsScenario extends ClientFixture {
                     .isFalse();
             assertThat(callbacks.search(WORDS, new float[2], 1, Consistency.LOCAL, heard))
                     .isFalse();
-            // The third place was given back each time.
+            // Each rejected call released the third slot.
             assertThat(client.inFlight()).isEqualTo(2);
             assertThat(callbacks.delete(WORDS, new long[] {OF_ONE[0]}, heard)).isTrue();
-            Polling.until("all three are there", () -> held.size() == 3);
+            Polling.until("all three requests have arrived", () -> held.size() == 3);
             assertThat(heard.lines).isEmpty();
             held.forEach(each -> commit(nodes.get(0), each));
             Polling.until("two outcomes", () -> heard.lines.size() == 2);
@@ -308,7 +308,7 @@ class DividedCallsScenario extends ClientFixture {
                 user.join();
             }
             assertThat(refused).hasValue(users.size());
-            // One wait for places and one for the answer; one after the other they needed 20.
+            // Expect one timeout for the slots and one for the response. Serialized waits would take 20.
             assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(timeout.multipliedBy(8));
         }
     }

@@ -27,27 +27,30 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a scripted cluster, over real Aeron: it gives sessions by itself and asks its script about the rest. */
+/**
+ * A scripted node that communicates over Aeron. It handles session, status and routing messages itself, and passes
+ * all other requests to a {@link Script}.
+ */
 final class FakeNode implements AutoCloseable {
-    /** Decides what a node does with a request; called on the node's thread. */
+    /** Handles a request on the node's thread. */
     @FunctionalInterface
     interface Script {
         void onRequest(FakeNode node, Request request);
     }
 
-    /** What the nodes of one cluster agree on. */
+    /** State shared by all nodes of a scripted cluster. */
     static final class Shared {
         final Map<Integer, String> endpoints = new ConcurrentHashMap<>();
         volatile int leader = 1;
         volatile long term = 1;
-        /** Groups that hold points; to be set before the first client connects. */
+        /** Number of data groups. Set it before the first client connects. */
         volatile int groups = 1;
-        /** In place of the first table of so many groups. */
+        /** Overrides the initial shard table if not null. */
         volatile @Nullable ShardTable table;
 
         volatile Script script = (node, request) -> {};
         final List<Request> requests = new CopyOnWriteArrayList<>();
-        /** Response channels that sessions were asked for with. */
+        /** The response channel of each connect request received. */
         final List<String> connects = new CopyOnWriteArrayList<>();
 
         List<Request> writes() {
@@ -89,17 +92,17 @@ final class FakeNode implements AutoCloseable {
         return shared.leader == nodeId;
     }
 
-    /** Stops hearing, as a process that is stopped or cut off. */
+    /** Suspends or resumes all messaging, to simulate a paused or partitioned process. */
     void deaf(boolean value) {
         isDeaf = value;
     }
 
-    /** Refuses sessions from now on. */
+    /** Rejects all further connect requests with the given code. */
     void refuse(ErrorCode code) {
         refusal = code;
     }
 
-    /** Forgets every session, as a process that was restarted. */
+    /** Drops all sessions to simulate a restart. */
     void forgetSessions() {
         sessions.clear();
     }
@@ -129,7 +132,7 @@ final class FakeNode implements AutoCloseable {
             case SessionCloseDecoder.TEMPLATE_ID -> {
                 shared.requests.add(request);
                 EgressPublisher gone = sessions.remove(request.sessionId());
-                // What it no longer hears must not hold up the answers to others.
+                // Undeliverable replies to the closed session must not block other sessions.
                 outgoing.removeIf(next -> next.egress().equals(gone));
             }
             default -> {
@@ -147,7 +150,7 @@ final class FakeNode implements AutoCloseable {
         String channel = connect.responseChannel();
         shared.connects.add(channel);
         EgressPublisher egress = transport.openEgress(channel, connect.responseStreamId());
-        // Ids of different nodes must differ, as the client may hear late errors of either.
+        // Keep session ids unique across nodes, because the client may receive late errors from any of them.
         long sessionId = nodeId * 1000L + nextSession++;
         boolean isRefused = refusal != ErrorCode.OK;
         if (!isRefused) {
@@ -160,7 +163,7 @@ final class FakeNode implements AutoCloseable {
                         isRefused ? SessionStatus.REFUSED : SessionStatus.OPEN,
                         refusal,
                         shared.endpoints,
-                        isRefused ? "go away" : ""));
+                        isRefused ? "session rejected" : ""));
     }
 
     private void onRequest(Request request) {
@@ -182,7 +185,7 @@ final class FakeNode implements AutoCloseable {
         shared.script.onRequest(this, request);
     }
 
-    /** Sends the table to the session of a request, as if one of its pings had asked just before. */
+    /** Sends the shard table to the request's session, as if in response to a ping. */
     void tellTable(Request request) {
         routes(request, PING_CORRELATION_ID, -1);
     }
@@ -215,7 +218,7 @@ final class FakeNode implements AutoCloseable {
         reply(
                 request,
                 ReplyFrames.error(
-                        request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "no: " + code));
+                        request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "rejected: " + code));
     }
 
     private void send(EgressPublisher egress, byte[] frame) {

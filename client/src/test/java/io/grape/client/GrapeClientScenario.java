@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The client against scripted nodes: leaders that change, answers that get lost. */
+/** Tests {@link GrapeClient} against scripted nodes, including leader changes and lost replies. */
 class GrapeClientScenario extends ClientFixture {
     @Test
     void writesAndReadsAreAnsweredByTheLeader() {
@@ -58,7 +58,7 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThat(client.createCollection("words", 2, Metric.COSINE))
                     .isEqualTo(new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 5));
-            assertThatThrownBy(() -> client.collection("absent")).hasMessageContaining("no collection 'absent'");
+            assertThatThrownBy(() -> client.collection("absent")).hasMessageContaining("collection 'absent' does not exist");
             assertThat(client.upsert(WORDS, batch(1, 2))).isEqualTo(new WriteResult(new Position(0, 2), 1, false));
             assertThat(client.delete(WORDS, 1, 2).position().index()).isEqualTo(3);
             SearchResult found = client.search(WORDS, new float[] {1, 0}, 2, Consistency.LINEARIZABLE);
@@ -158,7 +158,7 @@ class GrapeClientScenario extends ClientFixture {
             for (int i = 1; i <= 20; i++) {
                 writes.add(client.upsertAsync(WORDS, batch(i)));
             }
-            Polling.until("20 at node 1", () -> cluster.writes().size() >= 20);
+            Polling.until("node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
             nodes.get(0).deaf(true);
             cluster.leader = 2;
             cluster.term = 2;
@@ -291,7 +291,7 @@ class GrapeClientScenario extends ClientFixture {
                         .isEqualTo(id);
                 assertThat(node.listCollections().get(0).id()).isEqualTo(id);
             }
-            assertThatThrownBy(() -> client.node(9).status()).hasMessageContaining("Node 9 is not a member");
+            assertThatThrownBy(() -> client.node(9).status()).hasMessageContaining("node 9 is not a member");
         }
         assertThat(cluster.requests.stream()
                         .filter(r -> r.templateId() == GetDecoder.TEMPLATE_ID)

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** The ways to call the client against scripted nodes: batches, callbacks, shared memory, refusals, close. */
+/** Tests bulk ingestion, callbacks, shared memory, validation and shutdown against scripted nodes. */
 class GrapeClientStylesScenario extends ClientFixture {
     @Test
     void ingestorCountsEachIdOnceAndKeepsItsBound() {
@@ -58,7 +58,7 @@ class GrapeClientStylesScenario extends ClientFixture {
                 ingestor.add(id, new float[] {id, 1}, id % 50 == 0 ? large : null);
             }
             assertThatThrownBy(() -> ingestor.add(1000, new float[2], new byte[64 * 1024]))
-                    .hasMessageContaining("does not fit one message");
+                    .hasMessageContaining("exceeds the maximum message length");
             ingestor.flush();
             assertThat(ingestor.acknowledged() + ingestor.failed()).isEqualTo(205);
             assertThat(ingestor.acknowledged()).isEqualTo(acknowledged.size());
@@ -104,9 +104,9 @@ class GrapeClientStylesScenario extends ClientFixture {
                         .isInstanceOfSatisfying(
                                 GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACK_PRESSURE));
             }
-            Polling.until("the request that takes the place", () -> !held.isEmpty());
+            Polling.until("the request holding the slot has arrived", () -> !held.isEmpty());
             nodes.getFirst().acknowledge(held.getFirst());
-            Polling.until("its outcome", () -> !heard.lines.isEmpty());
+            Polling.until("the request has completed", () -> !heard.lines.isEmpty());
             ingestor.add(5, new float[] {5, 1}, null);
             ingestor.flush();
             assertThat(acknowledged).containsExactlyInAnyOrder(1L, 2L, 5L);
@@ -157,7 +157,7 @@ class GrapeClientStylesScenario extends ClientFixture {
                     .isTrue();
             Polling.until("points", () -> heard.lines.size() == 2);
             assertThat(callbacks.delete(WORDS, new long[] {1}, heard)).isTrue();
-            Polling.until("refusal", () -> heard.lines.size() == 3);
+            Polling.until("rejection", () -> heard.lines.size() == 3);
             assertThat(callbacks.upsert(WORDS, batch(1), heard)).isTrue();
             assertThat(callbacks.upsert(WORDS, batch(2), heard)).isTrue();
             assertThat(callbacks.upsert(WORDS, batch(3), heard)).isFalse();
@@ -166,15 +166,15 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThat(callbacks.get(WORDS, new long[1], false, Consistency.LOCAL, heard))
                     .isFalse();
             assertThat(callbacks.delete(WORDS, new long[1], heard)).isFalse();
-            Polling.until("both are there", () -> held.size() == 2);
+            Polling.until("both writes have arrived", () -> held.size() == 2);
             held.forEach(nodes.get(0)::acknowledge);
             Polling.until("both outcomes", () -> heard.lines.size() == 5);
-            // The refused delete had sequence 1.
+            // The rejected delete used sequence 1.
             assertThat(heard.lines)
                     .containsExactly(
                             "hits 41 of 1000: 4@0.9v1 9@0.5v2",
                             "points 42: 3=absent 4=40[4.0, 4.0]+1",
-                            "UNKNOWN_COLLECTION no: UNKNOWN_COLLECTION",
+                            "UNKNOWN_COLLECTION rejected: UNKNOWN_COLLECTION",
                             "written 2",
                             "written 3");
         }
@@ -198,9 +198,9 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThat(callbacks.upsert(WORDS, batch, heard)).isTrue();
             assertThat(callbacks.deleteIf(WORDS, ids, versions, heard)).isTrue();
             Polling.until("both outcomes", () -> heard.lines.size() == 2);
-            assertThat(heard.lines).containsOnly("VERSION_MISMATCH no: VERSION_MISMATCH");
+            assertThat(heard.lines).containsOnly("VERSION_MISMATCH rejected: VERSION_MISMATCH");
             assertThatThrownBy(() -> client.deleteIf(WORDS, ids, new long[1])).hasMessageContaining("1 versions");
-            assertThatThrownBy(() -> batch(1).ifVersion(-2)).hasMessageContaining("-2 is no version");
+            assertThatThrownBy(() -> batch(1).ifVersion(-2)).hasMessageContaining("invalid expected version -2");
         }
         assertThat(cluster.writes())
                 .extracting(GrapeClientStylesScenario::expectedVersions)
@@ -240,7 +240,7 @@ class GrapeClientStylesScenario extends ClientFixture {
         startNodes(1);
         GrapeClient client = GrapeClient.connect(config().build());
         CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(1));
-        Polling.until("it is there", () -> !cluster.writes().isEmpty());
+        Polling.until("the write has arrived", () -> !cluster.writes().isEmpty());
         client.close();
         client.close();
         assertThatThrownBy(() -> GrapeClient.await(write))
@@ -248,14 +248,14 @@ class GrapeClientStylesScenario extends ClientFixture {
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLIENT_CLOSED));
         assertThatThrownBy(() -> client.upsertAsync(WORDS, batch(1))).hasMessageContaining("closed");
         Polling.until(
-                "the node heard",
+                "the node has received the session close",
                 () -> cluster.requests.stream().anyMatch(r -> r.templateId() == SessionCloseDecoder.TEMPLATE_ID));
     }
 
     @Test
     void blockingCallFromTheClientsOwnThreadIsRefused() {
         startNodes(1);
-        // The answer must not come before there is somebody to chain on it, or the test's own thread would run that.
+        // Withhold the reply until the stage is attached. Otherwise the stage would run on the test thread.
         AtomicBoolean isChained = new AtomicBoolean();
         cluster.script = (node, request) -> {
             if (isChained.get()) {
@@ -297,17 +297,17 @@ class GrapeClientStylesScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2))).hasMessageContaining("no point");
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(3).add(1, new float[3])))
-                    .hasMessageContaining("has 3 components");
+                    .hasMessageContaining("has 3 dimensions");
             assertThatThrownBy(() ->
                             client.upsert(WORDS, batch(LongStream.range(0, 101).toArray())))
-                    .hasMessageContaining("more than the 100");
+                    .hasMessageContaining("the maximum is 100");
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2).add(1, new float[2], new byte[70_000])))
-                    .hasMessageContaining("65536 in one message");
+                    .hasMessageContaining("maximum message length is 65536");
             assertThatThrownBy(() -> client.delete(WORDS)).hasMessageContaining("at least one id");
             assertThatThrownBy(() -> client.get(WORDS, new long[70_000], false, Consistency.LOCAL))
                     .hasMessageContaining("70000 points");
             assertThatThrownBy(() -> client.search(WORDS, new float[3], 1, Consistency.LOCAL))
-                    .hasMessageContaining("The query has 3");
+                    .hasMessageContaining("query has 3");
         }
         assertThat(cluster.writes()).isEmpty();
     }

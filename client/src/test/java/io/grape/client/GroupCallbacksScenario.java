@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The newer operations with callbacks, sequences that the program chooses, requests that are given up, and ids that are UUIDs. */
+/** Tests {@link GroupCallbacks}, sequenced writes, cancellation and UUID ids against a scripted node. */
 class GroupCallbacksScenario extends ClientFixture {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -58,7 +58,7 @@ class GroupCallbacksScenario extends ClientFixture {
     }
 
     private void await(int lines) {
-        Polling.until(lines + " lines", () -> heard.size() == lines);
+        Polling.until(lines + " outcomes", () -> heard.size() == lines);
     }
 
     @Test
@@ -99,13 +99,13 @@ class GroupCallbacksScenario extends ClientFixture {
                     .isTrue();
             await(3);
             cluster.script = (node, request) -> node.refuse(request, ErrorCode.UNKNOWN_COLLECTION, -1, -1);
-            second.count(Consistency.LOCAL, writing(count -> "no"));
+            second.count(Consistency.LOCAL, writing(count -> "unexpected"));
             await(4);
             cluster.script = FakeNode::acknowledge;
-            second.count(Consistency.LOCAL, writing(count -> "no"));
+            second.count(Consistency.LOCAL, writing(count -> "unexpected"));
             await(5);
             assertThatThrownBy(() -> second.searchBatch(
-                            new float[][] {{1}}, 2, options, Consistency.LOCAL, writing(batch -> "no")))
+                            new float[][] {{1}}, 2, options, Consistency.LOCAL, writing(batch -> "unexpected")))
                     .isInstanceOf(GrapeException.class);
             assertThat(client.inFlight()).isZero();
         }
@@ -113,7 +113,7 @@ class GroupCallbacksScenario extends ClientFixture {
         assertThat(heard.get(1)).isEqualTo("9 true: 4@0.9v40 5@0.8v50; 7 false:; 8 false: 6@0.7v60; group 2 at 62");
         assertThat(heard.get(2)).isEqualTo("true 6");
         assertThat(heard.get(3)).startsWith("UNKNOWN_COLLECTION");
-        assertThat(heard.get(4)).startsWith("INTERNAL").contains("does not answer");
+        assertThat(heard.get(4)).startsWith("INTERNAL").contains("unexpected reply template");
         SearchBatchDecoder sent = new SearchBatchDecoder()
                 .wrapAndApplyHeader(cluster.requests.get(1).buffer(), 0, new MessageHeaderDecoder());
         assertThat(sent.ef()).isEqualTo(64);
@@ -217,24 +217,24 @@ class GroupCallbacksScenario extends ClientFixture {
         cluster.script = (node, request) -> {};
         try (GrapeClient client = connect(2)) {
             GroupCallbacks first = client.callbacks(TIMEOUT).group(WORDS, 1);
-            first.count(Consistency.LOCAL, writing(count -> "heard"));
+            first.count(Consistency.LOCAL, writing(count -> "unexpected"));
             CompletableFuture<CountResult> future = client.on(WORDS).countAsync(Consistency.LOCAL);
             CompletableFuture<SearchResult> search =
                     client.searchAsync(WORDS, new float[] {1, 2}, 3, Consistency.LOCAL);
-            Polling.until("they are sent", () -> cluster.requests.size() == 5);
+            Polling.until("all requests have been sent", () -> cluster.requests.size() == 5);
             assertThat(client.inFlight()).isEqualTo(5);
             isCancelled.set(true);
             future.cancel(false);
             search.cancel(false);
-            Polling.until("their places are free", () -> client.inFlight() == 0);
+            Polling.until("all slots have been released", () -> client.inFlight() == 0);
 
-            // A write that was sent may be done: it keeps its place until that is known.
+            // A write that has been sent may still be applied, so it holds its slot until the outcome is known.
             long id = GroupFrames.idsOf(WORDS.id(), 1, 1)[0];
             CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(id));
             Polling.until("the write is sent", () -> !cluster.writes().isEmpty());
             write.cancel(false);
             cluster.script = FakeNode::acknowledge;
-            Polling.until("the write has its outcome", () -> client.inFlight() == 0);
+            Polling.until("the write has completed", () -> client.inFlight() == 0);
         }
         assertThat(heard).isEmpty();
     }
@@ -264,7 +264,7 @@ class GroupCallbacksScenario extends ClientFixture {
                 assertThat(failureOf(writes.upsertAsync(WORDS, batch(ofOne), 1_028)))
                         .isEqualTo(ErrorCode.SEQUENCE_OUT_OF_WINDOW);
                 assertThat(failureOf(writes.upsertAsync(WORDS, batch(ofOne), 1_029)))
-                        .as("more than 1,024 above what is acknowledged")
+                        .as("more than 1,024 above the acknowledged sequence")
                         .isEqualTo(ErrorCode.SEQUENCE_OUT_OF_WINDOW);
                 assertThat(client.lastSequence()).isEqualTo(1_028);
                 assertThat(client.inFlight()).isZero();

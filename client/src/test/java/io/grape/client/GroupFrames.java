@@ -23,17 +23,17 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Encodes what one group of several answers, and reads which group a request names. */
+/** Encodes replies and inspects requests for tests with several data groups. */
 final class GroupFrames {
-    /** What a scripted cluster of two data groups tells. */
+    /** The shard table of a scripted cluster with two data groups. */
     static final ShardTable TWO = FirstTable.of(16, 2, List.of(1, 2, 3));
 
     private GroupFrames() {}
 
-    /** What one query of several found. */
+    /** The result of one query. */
     record Found(long scanned, boolean exact, int ef, long[] ids, float[] scores) {}
 
-    /** Returns the first ids of a collection whose shards a group of two owns. */
+    /** Returns the lowest {@code count} ids that the group owns in {@link #TWO}. */
     static long[] idsOf(int collectionId, int group, int count) {
         return LongStream.range(1, 10_000)
                 .filter(id -> TWO.groupOf(TWO.shardOf(collectionId, 0, id)) == group)
@@ -70,7 +70,7 @@ final class GroupFrames {
                 new SearchBatchDecoder()
                         .wrapAndApplyHeader(request.buffer(), 0, header)
                         .groupId();
-            default -> throw new IllegalArgumentException("template " + request.templateId());
+            default -> throw new IllegalArgumentException("unexpected template " + request.templateId());
         };
     }
 
@@ -93,7 +93,7 @@ final class GroupFrames {
         return cut(buffer, reply.limit());
     }
 
-    /** What answers cover. */
+    /** The table from which replies derive their shard coverage. */
     static volatile ShardTable covered = TWO;
 
     private static ShardCover cover(int group) {
@@ -114,7 +114,7 @@ final class GroupFrames {
         return cut(buffer, reply.limit());
     }
 
-    /** A page of points that are named by ids and carry neither vector nor payload; each version is ten times the id. */
+    /** Encodes a page of points without vectors or payloads. Each point's version is ten times its id. */
     static byte[] page(Request request, int group, long moment, boolean more, long... ids) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         GetReplyEncoder reply = new GetReplyEncoder()
@@ -197,7 +197,7 @@ final class GroupFrames {
         return cut(buffer, reply.limit());
     }
 
-    /** Entries of a log: the frames are at the indices from {@code first} on, each two after the one before. */
+    /** Encodes a page of changes at every second log index, starting at {@code firstIndex}. */
     static byte[] changes(Request request, long applied, long next, long first, List<byte[]> frames) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         ChangesReplyEncoder reply = new ChangesReplyEncoder()

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shards change their owner between a request and its answer; the caller does not notice. */
+/** Verifies that shard migrations during a request are transparent to the caller. */
 class MovedShardsScenario extends ClientFixture {
     private static final ShardTable BEFORE = GroupFrames.TWO;
-    /** A point of a shard that stays with group 1, and one of a shard that moves to group 2. */
+    /** A point whose shard stays in group 1. The shard of {@link #MOVES} migrates to group 2. */
     private static final long STAYS = GroupFrames.idsOf(WORDS.id(), 1, 1)[0];
 
     private static final long MOVES = LongStream.range(1, 10_000)
@@ -55,7 +55,7 @@ class MovedShardsScenario extends ClientFixture {
         return GrapeClient.connect(patient().build());
     }
 
-    /** Group 1 refuses what it does not own any more; the newer table is there to be asked for. */
+    /** Makes the new shard table available, and rejects writes to the migrated shard in group 1. */
     private void afterTheMove(FakeNode node, Request request) {
         cluster.table = AFTER;
         int group = GroupFrames.groupOf(request);
@@ -67,7 +67,10 @@ class MovedShardsScenario extends ClientFixture {
         }
     }
 
-    /** For tests that count writes: one that was refused is rightly sent again if the table takes more than 10 ms. */
+    /**
+     * For tests that count writes. The client would resend a rejected write if the new table took more than 10 ms to
+     * arrive.
+     */
     private void afterTheMoveWithTheTableFirst(FakeNode node, Request request) {
         cluster.table = AFTER;
         node.tellTable(request);
@@ -125,7 +128,7 @@ class MovedShardsScenario extends ClientFixture {
         }
     }
 
-    /** The shard was elsewhere when a copy of the write came, and is back: the group remembers the sequence as refused. */
+    /** The shard migrated away and back, and the group recorded a rejection for the sequence in between. */
     @Test
     void aWriteThatTheOwnerRefusesForGoodIsSentUnderAnotherSequence() {
         cluster.script = (node, request) -> {
@@ -141,7 +144,7 @@ class MovedShardsScenario extends ClientFixture {
         }
     }
 
-    /** Nobody but the caller can give it another sequence, so it must not be sent under this one until its deadline. */
+    /** Only the caller can assign a new sequence, so the write must fail instead of retrying until its deadline. */
     @Test
     void aWriteOfAChosenSequenceThatTheOwnerRefusesForGoodIsToldToItsCaller() {
         cluster.script = (node, request) -> node.refuse(request, ErrorCode.NOT_OWNER, 0, -1);
@@ -196,7 +199,7 @@ class MovedShardsScenario extends ClientFixture {
         }
     }
 
-    /** One group owned everything by the table; a search of it alone would miss what has moved. */
+    /** The stale table assigns every shard to one group. Searching only that group would miss the migrated shard. */
     @Test
     void aSearchOfTheOnlyOwnerCountsOnlyIfItStillOwnsEveryShard() {
         ShardTable all = BEFORE;
@@ -234,7 +237,7 @@ class MovedShardsScenario extends ClientFixture {
         assertThat(last.filter()).isEqualTo(IdFilter.DENY);
     }
 
-    /** It needs several places at once, and whoever takes each as it gets free would leave it none. */
+    /** The retry needs several slots at once, and would starve if new requests took each slot as it became free. */
     @Test
     void aSearchThatWasRefusedIsSentAgainBeforeNewOnes() throws Exception {
         int most = 5_000;
@@ -277,17 +280,17 @@ class MovedShardsScenario extends ClientFixture {
                 user.join();
             }
             assertThat(refused).isCompleted();
-            assertThat(others).as("searches that came later").hasValueLessThan(most);
+            assertThat(others).as("competing searches").hasValueLessThan(most);
         }
     }
 
-    /** With two places, and with one place for two groups. */
+    /** Runs with one slot per group, and with one slot shared by both groups. */
     @ParameterizedTest
     @ValueSource(ints = {2, 1})
     void aCountIsAskedAgainUntilTheGroupsCoverEveryShardOnce(int places) {
         AtomicInteger answers = new AtomicInteger();
         cluster.script = (node, request) -> {
-            // The new owner knows of the move before the old one does.
+            // The destination group applies the migration before the source group does.
             GroupFrames.covered = GroupFrames.groupOf(request) == 2 || answers.incrementAndGet() > 2 ? AFTER : BEFORE;
             cluster.table = AFTER;
             node.reply(request, GroupFrames.count(request, GroupFrames.groupOf(request), 70, 50));
@@ -322,7 +325,7 @@ class MovedShardsScenario extends ClientFixture {
                     ? new long[] {ofTwo}
                     : asked.size() == 1 ? new long[] {STAYS} : new long[] {STAYS, comes};
             node.reply(request, GroupFrames.page(request, group, 900 + asked.size(), false, ids));
-            // Once group 1 is read, it is given a shard.
+            // A shard migrates to group 1 after that group has been read.
             cluster.table = moved;
             GroupFrames.covered = moved;
         };
@@ -331,7 +334,7 @@ class MovedShardsScenario extends ClientFixture {
                     .extracting(StoredPoint::idLeast)
                     .containsExactly(STAYS, comes, ofTwo);
         }
-        // Group 2 covers less than the old table gives it; by the new one, group 1 has something that was not read.
+        // Group 2's coverage mismatch triggers a table refresh, which reveals an unread shard in group 1.
         assertThat(asked).startsWith(1, 2).endsWith(1, 2);
     }
 }

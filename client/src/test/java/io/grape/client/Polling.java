@@ -7,25 +7,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for conditions, and finds free ports. */
+/** Test helpers for awaiting conditions and finding free ports. */
 public final class Polling {
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private Polling() {}
 
-    /** Evaluates the condition until it holds; fails after half a minute. */
+    /** Polls until the condition is true, failing after 30 seconds. */
     public static void until(String what, BooleanSupplier condition) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - startNs > LIMIT_NS) {
-                throw new AssertionError("still not so after 30 s: " + what);
+                throw new AssertionError("condition not met within 30 s: " + what);
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
-    /** Returns "localhost:port" of a port that was free a moment ago. */
+    /** Returns a {@code localhost} endpoint whose port is currently unused. */
     public static String freeEndpoint() {
         try {
             return "localhost:" + FreePorts.find(1).getFirst();

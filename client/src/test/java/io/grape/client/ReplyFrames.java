@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes what nodes answer; a frame is a buffer that is exactly as long. */
+/** Encodes node replies for tests. Each returned array contains exactly one frame. */
 public final class ReplyFrames {
     private static final MessageHeaderEncoder HEADER = new MessageHeaderEncoder();
 
@@ -36,7 +36,7 @@ public final class ReplyFrames {
         return frame;
     }
 
-    /** What every session event holds besides its status. */
+    /** The fields common to all session events. */
     public record Event(long correlationId, long sessionId, int nodeId, int leaderNodeId, long leaderTerm) {}
 
     public static synchronized byte[] sessionEvent(
@@ -136,7 +136,10 @@ public final class ReplyFrames {
         return cut(buffer, encoder.limit());
     }
 
-    /** Points with even ids are present and hold their id in every component, those divisible by 4 a payload too. */
+    /**
+     * Encodes a get reply. Points with even ids exist and have vectors filled with their id. Ids divisible by 4 also
+     * have a payload.
+     */
     public static synchronized byte[] get(long sessionId, long correlationId, long[] ids, int dimension) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();
         GetReplyEncoder encoder = new GetReplyEncoder()
@@ -191,12 +194,12 @@ public final class ReplyFrames {
         return cut(buffer, encoder.limit());
     }
 
-    /** A cluster of one data group beside group 0, both led by the same node. */
+    /** Encodes the routes of a cluster in which one node leads the metadata group and the only data group. */
     public static byte[] routes(long sessionId, long correlationId, long heldEpoch, int leaderNodeId, long term) {
         return routes(sessionId, correlationId, heldEpoch, leaderNodeId, term, FirstTable.of(16, 1, List.of(1, 2, 3)));
     }
 
-    /** A cluster of which all groups are led by the same node. */
+    /** Encodes the routes of a cluster in which one node leads all groups. */
     public static synchronized byte[] routes(
             long sessionId, long correlationId, long heldEpoch, int leaderNodeId, long term, ShardTable table) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();

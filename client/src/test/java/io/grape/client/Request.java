@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A request as a node received it: its bytes, and the fields that requests share. */
+/** A request received by a test node, with its common fields decoded. */
 public record Request(
         int nodeId,
         int templateId,
@@ -24,11 +24,11 @@ public record Request(
         long acknowledgedThrough,
         byte[] bytes) {
 
-    /** Copies a frame; fails if a node's check would refuse it. */
+    /** Copies a frame, asserting that it passes frame validation. */
     public static Request of(int nodeId, DirectBuffer buffer, int offset, int length) {
         ErrorCode check = FrameCheck.check(buffer, offset, length);
         if (check != ErrorCode.OK) {
-            throw new AssertionError("the client sent a frame that is refused with " + check);
+            throw new AssertionError("client sent an invalid frame: " + check);
         }
         int templateId = new MessageHeaderDecoder().wrap(buffer, offset).templateId();
         int block = offset + MessageHeaderDecoder.ENCODED_LENGTH;
@@ -59,7 +59,7 @@ public record Request(
                 || templateId == ChangeNodeDecoder.TEMPLATE_ID;
     }
 
-    /** Returns the frame for a decoder. */
+    /** Returns the frame as a buffer for decoding. */
     public UnsafeBuffer buffer() {
         return new UnsafeBuffer(bytes);
     }

@@ -10,13 +10,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class RestingClientScenario extends ClientFixture {
-    /** At work it parks thousands of times a second; a slow machine makes that fewer, never more. */
+    /** An active polling thread parks thousands of times per second. A slow machine can only lower that rate. */
     @Test
     void aClientThatAsksNothingComesToRestAndIsAnsweredAfterIt() {
         startNodes(1);
         cluster.script = FakeNode::acknowledge;
         try (GrapeClient client = GrapeClient.connect(patient().build())) {
-            Polling.until("the polling thread rests", () -> {
+            Polling.until("the polling thread is idle", () -> {
                 long before = parks();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
                 long since = parks() - before;

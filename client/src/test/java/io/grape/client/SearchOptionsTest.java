@@ -16,7 +16,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What a search is told arrives, also in a buffer that held another search before. */
+/** Tests the encoding of search options, including into a reused buffer. */
 class SearchOptionsTest {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
@@ -77,7 +77,7 @@ class SearchOptionsTest {
         assertThat(PointIds.text(0, -1)).isEqualTo("18446744073709551615");
         assertThat(PointIds.text(id.getMostSignificantBits(), id.getLeastSignificantBits()))
                 .isEqualTo(id.toString());
-        assertThatThrownBy(() -> PointIds.parse("one")).hasMessageContaining("'one' is no id");
+        assertThatThrownBy(() -> PointIds.parse("one")).hasMessageContaining("'one' is not a valid point id");
     }
 
     private SearchDecoder encode(SearchOptions options) {

@@ -6,22 +6,23 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one block and its tail look like: the fixed part, then repeating groups, then variable data.
+ * The layout of an SBE message or repeating group element: fixed-length fields, then repeating groups, then
+ * variable-length data.
  *
- * <p>A message is one such block; an element of a repeating group is another. Immutable; any thread.
+ * <p>Immutable.
  */
 final class BlockShape {
     /** A fixed-length field: its offset in the block and the schema version that added it. */
     record Field(int offset, int sinceVersion) {}
 
-    /** By schema version; the last one stands for all later versions. */
+    /** Indexed by schema version; the last element also applies to all later versions. */
     private final int[] blockLengths;
 
     private final Map<String, Field> fields;
     private final EnumField[] enums;
     private final BlockShape[] groups;
 
-    /** By schema version, as the lengths are. */
+    /** Indexed by schema version, like {@link #blockLengths}. */
     private final int[] dataCounts;
 
     BlockShape(int[] blockLengths, Map<String, Field> fields, EnumField[] enums, BlockShape[] groups, int[] dataCounts) {
@@ -38,7 +39,7 @@ final class BlockShape {
         return fields.get(name);
     }
 
-    /** Returns the least bytes of the fixed part in a frame of a schema version. */
+    /** Returns the minimum length of the fixed part, in bytes, in the given schema version. */
     @HotPath
     int blockLength(int version) {
         return blockLengths[Math.min(version, blockLengths.length - 1)];
@@ -52,19 +53,19 @@ final class BlockShape {
         return groups;
     }
 
-    /** Returns the variable data fields of a frame of a schema version. */
+    /** Returns the number of variable-length fields in the given schema version. */
     @HotPath
     int dataCount(int version) {
         return dataCounts[Math.min(version, dataCounts.length - 1)];
     }
 
     /**
-     * Returns whether every enum of blocks that stand one after the other has a meaning. The blocks must lie in the buffer.
-     * Fields that an older sender's shorter block does not reach are not there to be looked at.
+     * Returns whether every enum field in a run of consecutive blocks holds a defined value. The blocks must be
+     * within the buffer. Fields beyond the end of an older sender's shorter block are skipped.
      *
-     * @param offset of the first block
-     * @param count  number of blocks
-     * @param stride bytes of a block
+     * @param offset offset of the first block
+     * @param count number of blocks
+     * @param stride length of each block in bytes
      */
     @HotPath
     boolean enumsHaveMeaning(DirectBuffer buffer, int offset, int count, int stride) {
@@ -81,7 +82,7 @@ final class BlockShape {
         return true;
     }
 
-    /** Returns whether an element ends with its fixed part, so that all elements follow from the group's header. */
+    /** Returns whether the block has only fixed-length fields, so that a group's length follows from its header. */
     @HotPath
     boolean isFixed() {
         return groups.length == 0 && dataCounts[dataCounts.length - 1] == 0;

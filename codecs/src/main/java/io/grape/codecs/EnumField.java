@@ -5,9 +5,9 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Where an enum stands in a block, and which of its encoded values have a meaning.
+ * The position of an enum field in a block, and the set of its valid encoded values.
  *
- * <p>The values are held as a bit set: bit {@code v & 63} of word {@code v >>> 6}. Immutable; any thread.
+ * <p>Value {@code v} is stored as bit {@code v & 63} of word {@code v >>> 6}. Immutable.
  */
 final class EnumField {
     private final int offset;
@@ -15,26 +15,26 @@ final class EnumField {
     private final long[] meanings;
 
     /**
-     * @param offset   of the field in its block, bytes
-     * @param length   of the field: 1 or 2 bytes, unsigned
-     * @param meanings bit set of the values that have a meaning; taken over, never written
+     * @param offset byte offset of the field in its block
+     * @param length length of the unsigned field, 1 or 2 bytes
+     * @param meanings bit set of valid values; neither copied nor modified
      */
     EnumField(int offset, int length, long[] meanings) {
         if (length != 1 && length != 2) {
-            throw new IllegalArgumentException("an enum takes 1 or 2 bytes, not " + length);
+            throw new IllegalArgumentException("enum length must be 1 or 2 bytes, but was " + length);
         }
         this.offset = offset;
         this.length = length;
         this.meanings = meanings;
     }
 
-    /** Returns the bytes of a block up to the field's end. */
+    /** Returns the offset in the block of the first byte after this field. */
     @HotPath
     int end() {
         return offset + length;
     }
 
-    /** Returns whether the field of the block at {@code blockOffset} has a meaning. The block must lie in the buffer. */
+    /** Returns whether this field is valid in the block at {@code blockOffset}, which must be within the buffer. */
     @HotPath
     boolean hasMeaning(DirectBuffer buffer, int blockOffset) {
         int value = length == 1

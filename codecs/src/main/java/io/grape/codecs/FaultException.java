@@ -4,35 +4,36 @@ import io.grape.codecs.sbe.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk, a file or the driver failed. The severity says how much must stop so that nothing acknowledged is lost.
+ * Signals a failure of a disk, a file or the Aeron media driver. The severity specifies what must be stopped to avoid
+ * losing acknowledged writes.
  */
 public final class FaultException extends GrapeException {
     private static final long serialVersionUID = 1L;
 
-    /** How much must stop. */
+    /** The required response to a fault. */
     public enum Severity {
-        /** The operation may be tried again. */
+        /** The operation can be retried. */
         RETRY,
-        /** The group must neither vote nor lead until it is repaired. */
+        /** The local replica must neither vote nor lead until it is repaired. */
         FAIL_GROUP,
-        /** The process must stop: its memory and its disk may disagree. */
+        /** The process must stop because its in-memory and on-disk state may have diverged. */
         FAIL_NODE
     }
 
     private final Severity severity;
 
     /**
-     * @param severity how much must stop
-     * @param code     why, from the one list of codes
-     * @param message  for people: path, offset, what was expected, what was found, what to do
-     * @param cause    what the platform said, if it said anything
+     * @param severity the required response
+     * @param code the error code
+     * @param message description including the path, offset, expected and actual values, and remedy
+     * @param cause the underlying exception, or null
      */
     public FaultException(Severity severity, ErrorCode code, String message, @Nullable Throwable cause) {
         super(code, message, cause);
         this.severity = severity;
     }
 
-    /** Returns how much must stop. */
+    /** Returns the required response to this fault. */
     public Severity severity() {
         return severity;
     }

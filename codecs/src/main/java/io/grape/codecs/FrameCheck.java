@@ -9,21 +9,19 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides whether a received frame may be given to a generated decoder at all.
+ * Validates a received frame before it is passed to a generated SBE decoder.
  *
- * <p>The generated decoders trust the lengths that they read and throw, or read what stands beyond the frame, when those
- * lie. This check walks a frame by the shape of its template and accepts it only when the fixed block, every element of
- * every group and all variable data lie inside the given length and every enum has a meaning. What is accepted decodes
- * without an exception. It says nothing of whether the values make sense together; that is the receiver's part.
+ * <p>The generated decoders trust encoded lengths, and throw or read past the end of the frame if those are wrong. A
+ * frame is accepted only if its fixed block, group elements and variable-length data are all in bounds and its enum
+ * values are defined. An accepted frame decodes without an exception. Semantic validation is left to the receiver.
  *
- * <p>Whoever takes bytes from outside the process (the network, or a log entry that came over it) calls this first,
- * once a frame, on the thread that received them. No state, no allocation, no exceptions; about one comparison for each
- * group element.
+ * <p>Call this once, on the receiving thread, for every frame that originates outside the process, including
+ * replicated log entries. It is stateless, neither allocates nor throws, and costs about one comparison per group
+ * element.
  *
- * <p>Versions: a frame of a newer schema is accepted as long as the part that this version knows is sound; bytes after
- * that part are what the newer version added, and an enum value that has no meaning here decodes to {@code SBE_UNKNOWN}.
- * A frame of this version or an older one must end where its last field does, and hold only values that have a meaning.
- * A block is at least as long as it was in the version that the frame names: a field that this version has is there.
+ * <p>A frame from a newer schema version is accepted if its known part is valid: trailing bytes are ignored and
+ * unknown enum values decode to {@code SBE_UNKNOWN}. A frame from the current or an older version may contain
+ * neither. Each block must be long enough for all fields of the version in the frame's header.
  */
 public final class FrameCheck {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -36,19 +34,19 @@ public final class FrameCheck {
     private static final int GROUP_COUNT_OFFSET = GroupSizeEncodingDecoder.numInGroupEncodingOffset();
     private static final int GROUP_COUNT_NULL = GroupSizeEncodingDecoder.numInGroupNullValue();
     private static final int DATA_HEADER_LENGTH = VarDataEncodingDecoder.varDataEncodingOffset();
-    /** No position: something does not lie inside the frame, or an enum has a value without a meaning. */
+    /** Returned instead of a position if a field is out of bounds or an enum value is undefined. */
     private static final long MALFORMED = -1;
 
     private FrameCheck() {}
 
     /**
-     * Checks one frame.
+     * Validates one frame.
      *
-     * @param buffer holds the frame; bounds are those of {@code length}, not of the buffer
-     * @param offset of the message header, bytes
-     * @param length of the frame, header included, bytes
-     * @return {@code OK}; {@code UNSUPPORTED_VERSION} when schema, version or a newer sender's template cannot be read
-     *     here; {@code MALFORMED_MESSAGE} otherwise
+     * @param buffer buffer containing the frame
+     * @param offset offset of the message header
+     * @param length frame length in bytes, including the header; all fields must be within it
+     * @return {@code OK} if the frame is valid; {@code UNSUPPORTED_VERSION} for an unsupported schema or version, or
+     *     an unknown template from a newer sender; otherwise {@code MALFORMED_MESSAGE}
      */
     @HotPath
     public static ErrorCode check(DirectBuffer buffer, int offset, int length) {
@@ -72,7 +70,7 @@ public final class FrameCheck {
         return complete ? ErrorCode.OK : ErrorCode.MALFORMED_MESSAGE;
     }
 
-    /** Returns where a block and its tail end, or {@link #MALFORMED}. */
+    /** Returns the end position of a block, including its groups and variable-length data, or {@link #MALFORMED}. */
     @HotPath
     private static long walk(
             DirectBuffer buffer, BlockShape shape, long offset, int blockLength, long limit, int version) {
@@ -103,7 +101,7 @@ public final class FrameCheck {
         int blockLength = uint16(buffer, (int) offset);
         int count = uint16(buffer, (int) offset + GROUP_COUNT_OFFSET);
         long position = offset + GROUP_HEADER_LENGTH;
-        // 65,534 x 65,535 bytes do not fit an int: the sum is taken in 64 bits.
+        // Use 64-bit arithmetic: 65,534 x 65,535 bytes overflows an int.
         if (count == GROUP_COUNT_NULL
                 || blockLength < element.blockLength(version)
                 || position + (long) count * blockLength > limit) {

@@ -4,9 +4,10 @@ import io.grape.codecs.sbe.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something was refused: the caller asked for what cannot be done, or cannot be done now.
+ * Signals that a request was rejected because it is invalid or cannot currently be served.
  *
- * <p>The code is the one that travels on the wire; the message says what was wrong and what to do about it.
+ * <p>The {@linkplain #code() code} is the wire protocol's error code. The message describes the problem and its
+ * remedy.
  */
 public class GrapeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,8 +15,8 @@ public class GrapeException extends RuntimeException {
     private final ErrorCode code;
 
     /**
-     * @param code    why, from the one list of codes
-     * @param message for people: what was wrong and what to do
+     * @param code the error code
+     * @param message description of the problem and its remedy
      */
     public GrapeException(ErrorCode code, String message) {
         super(message);
@@ -23,16 +24,16 @@ public class GrapeException extends RuntimeException {
     }
 
     /**
-     * @param code    why, from the one list of codes
-     * @param message for people: what was wrong and what to do
-     * @param cause   what the platform said
+     * @param code the error code
+     * @param message description of the problem and its remedy
+     * @param cause the underlying exception, or null
      */
     public GrapeException(ErrorCode code, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.code = code;
     }
 
-    /** Returns why, from the one list of codes. */
+    /** Returns the error code. */
     public ErrorCode code() {
         return code;
     }

@@ -28,7 +28,7 @@ public final class HandlerRegistry<H> {
     /** Returns the handler of an operation, which must be of this registry's kind. */
     @HotPath
     public H get(Operation operation) {
-        return Objects.requireNonNull(handlers.get(operation), "The operation is not of this registry's kind");
+        return Objects.requireNonNull(handlers.get(operation), "the operation is not of this registry's kind");
     }
 
     /**
@@ -63,7 +63,7 @@ public final class HandlerRegistry<H> {
         public HandlerRegistry<H> build() {
             for (Operation operation : Operation.values()) {
                 if (operation.kind() == kind && !handlers.containsKey(operation)) {
-                    throw new IllegalStateException("No handler is registered for " + kind + " operation " + operation);
+                    throw new IllegalStateException("no handler is registered for " + kind + " operation " + operation);
                 }
             }
             return new HandlerRegistry<>(handlers);

@@ -16,7 +16,7 @@ public enum RequestField {
     SEQUENCE("sequence"),
     /** The sequence number up to which the client has received all replies. */
     ACKNOWLEDGED_THROUGH("acknowledgedThrough"),
-    /** T log index that was committed before the write was first sent. */
+    /** A log index that was committed before the write was first sent. */
     KNOWN_INDEX("knownIndex"),
     /** The epoch of the shard table that routed the write. */
     TABLE_EPOCH("tableEpoch"),

@@ -48,7 +48,7 @@ public final class RequestView {
     /** Points the operation's generated decoder at the start of this request and returns it. */
     @HotPath
     public <D extends MessageDecoderFlyweight> D decode(D decoder) {
-        assert decoder.sbeTemplateId() == operation.templateId() : "Wrong decoder for " + operation;
+        assert decoder.sbeTemplateId() == operation.templateId() : "wrong decoder for " + operation;
         decoder.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, blockLength, version);
         return decoder;
     }

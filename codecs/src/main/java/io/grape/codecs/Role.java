@@ -2,13 +2,13 @@ package io.grape.codecs;
 
 import io.grape.platform.HotPath;
 
-/** What a client may do; each role may do what the one before it may. */
+/** A client's access level. Each role includes the permissions of the roles declared before it. */
 public enum Role {
-    /** Search and read. */
+    /** May search and read points. */
     READ(1),
-    /** Store and delete points. */
+    /** May also upsert and delete points. */
     WRITE(2),
-    /** Make and drop collections, and everything else. */
+    /** May perform every operation, including creating and dropping collections. */
     ADMIN(3);
 
     private final int rank;
@@ -17,7 +17,7 @@ public enum Role {
         this.rank = rank;
     }
 
-    /** Returns whether a client in this role may send a request of this kind. A kind that is not known here needs ADMIN. */
+    /** Returns whether this role may send the given request type. Unknown types require {@link #ADMIN}. */
     @HotPath
     public boolean allows(int templateId) {
         Operation operation = Operation.of(templateId);

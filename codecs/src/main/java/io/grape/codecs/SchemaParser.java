@@ -38,7 +38,7 @@ final class SchemaParser {
         try (InputStream schema = SchemaParser.class.getResourceAsStream(SCHEMA_RESOURCE)) {
             return parse(Objects.requireNonNull(schema, SCHEMA_RESOURCE + " is missing from the class path"));
         } catch (IOException | XMLStreamException e) {
-            throw new IllegalStateException("Cannot read " + SCHEMA_RESOURCE, e);
+            throw new IllegalStateException("cannot read " + SCHEMA_RESOURCE, e);
         }
     }
 
@@ -193,6 +193,6 @@ final class SchemaParser {
     }
 
     private XMLStreamException unsupported(String construct) {
-        return new XMLStreamException("Frame validation does not support " + construct, xml.getLocation());
+        return new XMLStreamException("frame validation does not support " + construct, xml.getLocation());
     }
 }

@@ -1,10 +1,11 @@
 package io.grape.codecs;
 
-/** What clients and nodes must agree on about the numbers of writes, and the schema cannot say. */
+/** Protocol constants for write sequence numbers that the SBE schema cannot express. */
 public final class Sequences {
     /**
-     * How far a write's {@code sequence} may lie above its {@code acknowledgedThrough}: nodes remember so many outcomes of each client
-     * (docs/adr/0004, 0105). A power of two. Replicas that differ in it decide differently.
+     * The maximum distance between a write's {@code sequence} and its {@code acknowledgedThrough}. Nodes retain this
+     * many outcomes per client for deduplication. Must be a power of two, and identical on all replicas or their
+     * state diverges.
      */
     public static final int WINDOW = 1024;
 

@@ -25,7 +25,7 @@ class ConformanceKitTest {
             Files.writeString(KIT, expected);
         }
         assertThat(Files.readString(KIT))
-                .as("the kit does not follow the schema; regenerate it with: %s", REGENERATE)
+                .as("the conformance kit is out of date; regenerate it with: %s", REGENERATE)
                 .isEqualTo(expected);
     }
 

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 class ExceptionsTest {
     @Test
     void aRefusalCarriesItsCodeAndText() {
-        GrapeException refusal = new GrapeException(ErrorCode.INVALID_K, "k = 0; ask for at least one point");
+        GrapeException refusal = new GrapeException(ErrorCode.INVALID_K, "k must be at least 1");
         assertThat(refusal.code()).isSameAs(ErrorCode.INVALID_K);
-        assertThat(refusal).hasMessage("k = 0; ask for at least one point").hasNoCause();
+        assertThat(refusal).hasMessage("k must be at least 1").hasNoCause();
     }
 
     @Test

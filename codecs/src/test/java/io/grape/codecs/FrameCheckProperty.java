@@ -37,9 +37,9 @@ class FrameCheckProperty {
         for (Message message : SCHEMA.messages()) {
             Frame frame = FRAMES.write(message, random);
             for (int length = 0; length < frame.length(); length++) {
-                // The bytes are all there: only the stated length says where the frame ends.
+                // The buffer holds the whole frame; only the length argument is truncated.
                 assertThat(FrameCheck.check(frame.buffer(), 0, length))
-                        .as("%s cut to %d of %d", message.name(), length, frame.length())
+                        .as("%s truncated to %d of %d bytes", message.name(), length, frame.length())
                         .isSameAs(ErrorCode.MALFORMED_MESSAGE);
             }
         }
@@ -84,7 +84,7 @@ class FrameCheckProperty {
             Frame frame = FRAMES.write(message, random);
             int damages = 1 + random.nextInt(4);
             for (int i = 0; i < damages; i++) {
-                // Headers and lengths stand early; the template id is left, or another message would be tested.
+                // Keep the template id (bytes 2 and 3) intact so that the message type does not change.
                 int at = random.nextInt(frame.length());
                 if (at != 2 && at != 3) {
                     frame.buffer().putByte(at, (byte) interesting(random));

@@ -30,7 +30,7 @@ class FrameShapesTest {
     void theShapeOfEveryMessageIsThatOfTheSchema(Message message) {
         BlockShape shape = FrameShapes.of(message.id());
         assertThat(shape)
-                .as("FrameShapes lacks template %d, %s", message.id(), message.name())
+                .as("no layout for template %d (%s)", message.id(), message.name())
                 .isNotNull();
         assertEqual(message.name(), shape, message);
     }
@@ -70,7 +70,7 @@ class FrameShapesTest {
         }
     }
 
-    /** Tries every value in one enum while the other enums of the block hold a value that has a meaning. */
+    /** Tests every possible value of one enum field while the block's other enum fields stay valid. */
     private static void assertKnowsTheValues(String path, BlockShape shape, Message block, Field tried) {
         EnumType type = SCHEMA.enums().get(tried.type());
         Set<Integer> known = type.values().stream().map(Schema.EnumValue::value).collect(Collectors.toSet());

@@ -4,34 +4,37 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * All memory of the process as one segment: an offset is an address.
+ * Exposes the process's address space as one memory segment, in which an offset is an address.
  *
- * <p>For loops that read a little from many places. A segment of its own for each place costs more instructions (which file, its
- * bounds, whether it is still mapped) than reading there does. Nothing is checked here: whoever uses it has an address within
- * a mapped file, and is pinned, so that the file stays mapped.
+ * <p>Intended for loops with many small, scattered reads, where selecting a segment and checking its bounds and
+ * liveness would cost more than the read. Access is unchecked: the caller must use addresses inside a mapped file and
+ * hold a pin that keeps the file mapped.
  */
 public final class AddressSpace {
-    /** Every address, from zero. */
-    @SuppressWarnings("restricted") // that is what it is for
+    /** A segment that starts at address zero and covers all addresses. */
+    @SuppressWarnings("restricted") // Unchecked access is the purpose of this class.
     public static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
     private static final int LINE_BYTES = 64;
 
     private AddressSpace() {}
 
-    /** Returns an address as it is, in such a way that the compiler knows it to be far from the ends, and checks no read behind it. */
+    /**
+     * Masks the top bits of an address. A valid address is unchanged, but the JIT compiler can then eliminate bounds
+     * checks.
+     */
     @HotPath
     public static long within(long address) {
         return address & (Long.MAX_VALUE >>> 1);
     }
 
     /**
-     * Has the machine fetch the same cache lines behind each of some addresses, side by side. It looks a few hundred instructions ahead, so the
-     * fewer there are between two reads, the more of them overlap: hence the addresses in the inner loop.
+     * Loads the same range of cache lines relative to each address. The inner loop runs over the addresses so that as
+     * many cache misses as possible overlap in the CPU's out-of-order window.
      *
-     * @param from offset of the first line
-     * @param to   offset behind the last
-     * @return what was read, to be kept so that reading it is not left out
+     * @param from start offset, inclusive
+     * @param to end offset, exclusive
+     * @return the sum of the bytes read, which the caller must consume to prevent dead code elimination
      */
     @HotPath
     public static long touch(long[] addresses, int count, int from, int to) {

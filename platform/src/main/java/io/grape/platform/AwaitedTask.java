@@ -8,19 +8,19 @@ import java.util.function.Supplier;
  * A background task that runs at most once. A thread that needs the result before the executor has started the task
  * runs it itself, so it never waits behind unrelated work. Thread-safe.
  *
- * @param <V> its result
+ * @param <V> the result type
  */
 public final class AwaitedTask<V> implements Runnable {
     private final Supplier<V> work;
     private final CompletableFuture<V> result = new CompletableFuture<>();
     private final AtomicBoolean claimed = new AtomicBoolean();
 
-    /** @param work what it throws is kept for those who {@link #join} */
+    /** @param work computes the result; {@link #join} reports any exception */
     public AwaitedTask(Supplier<V> work) {
         this.work = work;
     }
 
-    /** Does the work, unless another thread has begun it or it was {@link #withdraw withdrawn}. */
+    /** Runs the task unless it has already started or was {@linkplain #withdraw cancelled}. */
     @Override
     public void run() {
         if (!claimed.compareAndSet(false, true)) {
@@ -33,20 +33,20 @@ public final class AwaitedTask<V> implements Runnable {
         }
     }
 
-    /** Sees to it that the work is never done, and returns true, unless it has been begun. It cannot be joined then. */
+    /** Cancels the task and returns true if it has not started. A cancelled task cannot be joined. */
     public boolean withdraw() {
         return claimed.compareAndSet(false, true) && result.cancel(false);
     }
 
-    /** Returns whether {@link #join} would return at once. */
+    /** Returns whether {@link #join} would complete without blocking. */
     public boolean isDone() {
         return result.isDone();
     }
 
     /**
-     * Returns the result: does the work if nobody has begun it, and waits otherwise, whether or not it is interrupted.
+     * Returns the result. Runs the task on the calling thread if it has not started; otherwise waits uninterruptibly.
      *
-     * @throws java.util.concurrent.CompletionException with what the work threw
+     * @throws java.util.concurrent.CompletionException if the task threw an exception
      */
     public V join() {
         run();

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 /**
  * Marks a method that runs for every message or entry and therefore must not allocate, lock or throw in steady state.
  *
- * <p>A test reads the class files and refuses {@code new}, boxing, string concatenation and capturing lambdas in such
- * methods; the retention is {@code CLASS} because bytecode checks cannot see less.
+ * <p>A test inspects the bytecode of these methods, which requires {@code CLASS} retention, and rejects {@code new},
+ * boxing, string concatenation and capturing lambdas.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line of another JVM like this one: same binary, flags and class path. */
+/** Builds the command line for a child JVM with the same executable, flags and class path as this one. */
 public final class JavaCommand {
-    /** Agents (coverage, debuggers) serve this process only. One that the environment names would be loaded twice. */
+    /**
+     * Agents such as debuggers are not inherited. An agent configured in the environment would otherwise load twice.
+     */
     private static final List<String> AGENTS = List.of("-javaagent:", "-agentlib:", "-agentpath:");
 
     private JavaCommand() {}
@@ -15,14 +17,14 @@ public final class JavaCommand {
     /**
      * Returns the command up to and including the main class.
      *
-     * @param mainClass  what runs
-     * @param jvmOptions after those of this process, without its sizes of the heap
+     * @param mainClass fully qualified name of the main class
+     * @param jvmOptions options appended to the inherited flags, which exclude heap sizes
      */
     public static List<String> of(String mainClass, List<String> jvmOptions) {
         return of(mainClass, System.getProperty("java.class.path"), jvmOptions);
     }
 
-    /** As {@link #of(String, List)}, with another class path. */
+    /** Like {@link #of(String, List)}, but with the given class path. */
     public static List<String> of(String mainClass, String classPath, List<String> jvmOptions) {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current()
@@ -36,7 +38,7 @@ public final class JavaCommand {
         return command;
     }
 
-    /** Returns the flags of this JVM that another one may have too. */
+    /** Returns this JVM's flags, excluding agents. */
     public static List<String> flags() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> AGENTS.stream().noneMatch(flag::startsWith))

@@ -13,27 +13,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which processors a thread may run on ({@code sched_setaffinity(2)}). They have the system's numbers, as for {@code taskset}. Linux only: elsewhere none is
- * known, and nothing is done.
+ * Controls thread CPU affinity through {@code sched_setaffinity(2)}. CPUs are numbered as for {@code taskset}. On
+ * systems other than Linux, no CPUs are reported and binding has no effect.
  *
- * <p>A new thread inherits the binding of the one that starts it, and a bound thread is told by {@link Runtime#availableProcessors} that there is one.
+ * <p>A new thread inherits the affinity of the thread that starts it. On a bound thread,
+ * {@link Runtime#availableProcessors} returns 1.
  */
 public final class Processors {
     private static final Logger LOGGER = LoggerFactory.getLogger(Processors.class);
 
-    /** A bit for each of as many processors as a kernel can be built for. */
+    /** One bit per CPU, up to the kernel's maximum of 8,192. */
     private static final int MASK_WORDS = 8_192 / Long.SIZE;
 
     private static final int CALLING_THREAD = 0;
 
     private Processors() {}
 
-    /** Returns those that this process may use, ascending, whatever the calling thread is bound to; none if the system cannot be asked. */
+    /**
+     * Returns the CPUs available to the process in ascending order, regardless of the calling thread's affinity. The
+     * list is empty if affinity is unsupported.
+     */
     public static List<Integer> allowed() {
         return ofProcess().stream().boxed().toList();
     }
 
-    /** Has the calling thread run on one of the {@link #allowed} processors only; returns whether it does now. */
+    /** Binds the calling thread to one of the {@linkplain #allowed allowed} CPUs and returns whether that succeeded. */
     public static boolean bind(int processor) {
         if (processor < 0 || !ofProcess().get(processor)) {
             // The kernel would accept a processor outside the mask that taskset gave the process.
@@ -53,7 +57,7 @@ public final class Processors {
         });
     }
 
-    /** Those of its first thread, which only waits for the others. */
+    /** Returns the mask of the process's initial thread, which is never bound. */
     private static BitSet ofProcess() {
         long[] words = new long[MASK_WORDS];
         boolean isKnown =
@@ -65,7 +69,9 @@ public final class Processors {
         return call("sched_setaffinity", CALLING_THREAD, processors.toLongArray());
     }
 
-    /** Calls a function of the C library that takes a thread and a mask, which it may change; returns whether it succeeded. */
+    /**
+     * Calls a libc affinity function, copies the resulting mask into {@code words}, and returns whether it succeeded.
+     */
     @SuppressWarnings("restricted")
     private static boolean call(String name, int id, long[] words) {
         if (!System.getProperty("os.name", "").startsWith("Linux")) {
@@ -82,8 +88,8 @@ public final class Processors {
             MemorySegment.copy(mask, ValueLayout.JAVA_LONG, 0, words, 0, words.length);
             return result == 0;
         } catch (Throwable e) {
-            // Native access may be forbidden to this module.
-            LOGGER.info("{} cannot be called: {}", name, e.toString());
+            // Native access may be disabled for this module.
+            LOGGER.info("CPU affinity is unavailable: function={} error={}", name, e.toString());
             return false;
         }
     }

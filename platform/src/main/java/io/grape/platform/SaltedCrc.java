@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 /**
  * CRC32C (RFC 3720, appendix B.4) over a salt, a length and a range of bytes.
  *
- * <p>The salt is the generation of the segment, so that what a recycled file held before never passes. Not thread-safe;
- * allocates nothing after construction.
+ * <p>The salt changes each time a segment file is reused, so stale records in a recycled file fail their checksums.
+ * Not thread-safe; does not allocate after construction.
  */
 public final class SaltedCrc {
     private static final VarHandle SEED = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -21,11 +21,11 @@ public final class SaltedCrc {
     /**
      * Returns the checksum of a range.
      *
-     * @param bytes  its position and limit are moved
-     * @param from   first byte
-     * @param to     byte after the last
-     * @param salt   generation of the segment
-     * @param length length that the range claims for itself
+     * @param bytes source buffer; its position and limit are modified
+     * @param from start offset, inclusive
+     * @param to end offset, exclusive
+     * @param salt the segment's salt
+     * @param length declared length of the record or frame
      */
     @HotPath
     public int of(ByteBuffer bytes, int from, int to, int salt, int length) {

@@ -1,6 +1,6 @@
 package io.grape.platform;
 
-/** A limit on bytes a second, with room for a short burst. Owned by one thread; the clock is the caller's. */
+/** Limits a rate in bytes per second while allowing short bursts. The caller supplies the time. Not thread-safe. */
 public final class TokenBucket {
     private static final long NS_PER_SECOND = 1_000_000_000;
 
@@ -16,7 +16,7 @@ public final class TokenBucket {
         this.tokens = burstBytes;
     }
 
-    /** Whether anything may go now. */
+    /** Refills the bucket and returns whether the balance is positive. */
     public boolean hasTokens(long nowNs) {
         long elapsedNs = started ? nowNs - lastNs : 0;
         if (!started || elapsedNs >= NS_PER_SECOND) {
@@ -33,7 +33,7 @@ public final class TokenBucket {
         return tokens > 0;
     }
 
-    /** Takes what went; the balance may become negative. */
+    /** Consumes one token per byte. The balance may become negative. */
     public void take(long bytes) {
         tokens -= bytes;
     }

@@ -36,10 +36,10 @@ class AwaitedTaskTest {
     @Test
     void whatTheWorkThrowsComesToWhoeverWaits() {
         AwaitedTask<Integer> task = new AwaitedTask<>(() -> {
-            throw new IllegalStateException("no room");
+            throw new IllegalStateException("disk full");
         });
         task.run();
 
-        assertThatThrownBy(task::join).isInstanceOf(CompletionException.class).hasRootCauseMessage("no room");
+        assertThatThrownBy(task::join).isInstanceOf(CompletionException.class).hasRootCauseMessage("disk full");
     }
 }

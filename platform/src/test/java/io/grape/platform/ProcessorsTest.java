@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Asks the kernel by another way than {@link Processors} does. */
+/** Verifies {@link Processors} against the affinity reported by {@code /proc}. */
 class ProcessorsTest {
     private static final Path STATUS = Path.of("/proc/thread-self/status");
 
@@ -58,7 +58,7 @@ class ProcessorsTest {
         String ordinary = on(Thread::new, () -> {
             assertThat(Processors.bind(last)).isTrue();
             assertThat(on(Thread::new, ProcessorsTest::ofCaller)).isEqualTo(Integer.toString(last));
-            return on(Processors.unboundThreads("ordinary"), ProcessorsTest::ofCaller);
+            return on(Processors.unboundThreads("unbound"), ProcessorsTest::ofCaller);
         });
 
         assertThat(ordinary).isEqualTo(all);

@@ -1,29 +1,29 @@
 package io.grape.shards;
 
 /**
- * A set of shards as two numbers that add up: how many, and an order-free hash.
+ * Additive summary of a set of shards: a count and an order-independent hash.
  *
- * <p>Whoever asks several groups for their part adds the parts up: when the sum is {@link #all}, every shard is in exactly one of
- * them, whichever group owns it by now. Immutable; any thread.
+ * <p>A scatter-gather request sums the coverage reported by each group. If the sum equals {@link #all}, every shard
+ * was covered exactly once, even if ownership changed during the request. Immutable.
  *
  * @param count number of shards
- * @param hash  sum of a hash of each
+ * @param hash sum of the per-shard hashes
  */
 public record ShardCover(int count, long hash) {
-    /** No shard. */
+    /** The empty set. */
     public static final ShardCover NONE = new ShardCover(0, 0);
 
-    /** Returns the cover with one more shard, which must not be in it. */
+    /** Returns this coverage plus {@code shard}, which must not already be included. */
     public ShardCover with(int shard) {
         return new ShardCover(count + 1, hash + hashOf(shard));
     }
 
-    /** Returns the shards of this cover and of another one. */
+    /** Returns the sum of this coverage and {@code other}. */
     public ShardCover plus(ShardCover other) {
         return new ShardCover(count + other.count, hash + other.hash);
     }
 
-    /** Returns every shard of a cluster. */
+    /** Returns the coverage of all shards in a cluster. */
     public static ShardCover all(int shardCount) {
         long hash = 0;
         for (int shard = 0; shard < shardCount; shard++) {
@@ -32,7 +32,7 @@ public record ShardCover(int count, long hash) {
         return new ShardCover(shardCount, hash);
     }
 
-    /** Returns the shards of a group by a table. */
+    /** Returns the coverage of the shards that {@code table} assigns to a group. */
     public static ShardCover of(ShardTable table, int groupId) {
         int count = 0;
         long hash = 0;
@@ -45,7 +45,7 @@ public record ShardCover(int count, long hash) {
         return new ShardCover(count, hash);
     }
 
-    /** Returns what a shard adds to the hash: the finaliser of SplitMix64 (Steele, Lea and Flood, 2014). */
+    /** Hashes one shard with the SplitMix64 finalizer (Steele, Lea and Flood, 2014). */
     public static long hashOf(int shard) {
         long z = (shard + 1) * 0x9E37_79B9_7F4A_7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58_476D_1CE4_E5B9L;

@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * A Raft group as the shard table names it.
+ * A Raft group's entry in the shard table.
  *
- * @param groupId      0 to 32,767
- * @param leaderNodeId the leader when the table was made, or {@link #NO_LEADER}; a hint, never a promise
- * @param members      node ids of the replicas, without duplicates
+ * @param groupId group id, 0 to 32,767
+ * @param leaderNodeId possibly stale leader hint, or {@link #NO_LEADER}
+ * @param members node ids of the replicas, without duplicates
  */
 public record ShardGroup(int groupId, int leaderNodeId, List<Integer> members) {
     /** The leader is not known. */
@@ -18,16 +18,16 @@ public record ShardGroup(int groupId, int leaderNodeId, List<Integer> members) {
 
     public ShardGroup {
         if (groupId < 0 || groupId > Short.MAX_VALUE) {
-            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, "group id " + groupId + " is not within 0 to 32767");
+            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, "group id must be between 0 and 32767, but was " + groupId);
         }
         if (new HashSet<>(members).size() != members.size()) {
             throw new GrapeException(
-                    ErrorCode.MALFORMED_MESSAGE, "group " + groupId + " names a member twice: " + members);
+                    ErrorCode.MALFORMED_MESSAGE, "group " + groupId + " has duplicate members: " + members);
         }
         members = List.copyOf(members);
     }
 
-    /** Returns the same group with another leader. */
+    /** Returns a copy with the given leader hint. */
     public ShardGroup withLeader(int nodeId) {
         return new ShardGroup(groupId, nodeId, members);
     }

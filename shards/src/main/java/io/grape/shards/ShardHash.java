@@ -3,25 +3,27 @@ package io.grape.shards;
 import io.grape.platform.HotPath;
 
 /**
- * The frozen hash from a point to its shard, version {@value #VERSION}.
+ * The hash function that maps a point to its shard, version {@value #VERSION}.
  *
- * <p>XXH64 (the xxHash specification, section "XXH64 algorithm") with seed 0 over these 24 bytes:
+ * <p>Computes XXH64 (xxHash specification, section "XXH64 algorithm") with seed 0 over these 24 bytes:
  *
  * <pre>
  * offset  size  field         meaning
  *      0     8  collectionId  unsigned, little-endian
- *      8     8  idLeast       lower 64 bits of the point id, little-endian
- *     16     8  idMost        upper 64 bits of the point id, little-endian; 0 for numeric ids
+ *      8     8  idLow         lower 64 bits of the point id, little-endian
+ *     16     8  idHigh        upper 64 bits of the point id, little-endian; 0 for numeric ids
  * </pre>
  *
- * The shard is the hash's uppermost {@code log2 S} bits. The code below is the specification with the length 24 put in:
- * no stripes of 32 bytes, three rounds of 8, no rest. A different result for any input would be silent loss of data, so
- * it never changes: another hash is another version, and a collection keeps the version it was created with.
+ * <p>The shard is the top {@code log2(shardCount)} bits of the hash. The implementation is specialized for 24 bytes:
+ * three 8-byte rounds, with no 32-byte stripes and no remainder.
  *
- * <p>Pure; any thread; allocates nothing.
+ * <p>The output must never change, or stored points would silently become unreachable. A different function needs a
+ * new version number, and a collection keeps the version it was created with.
+ *
+ * <p>Thread-safe and allocation-free.
  */
 public final class ShardHash {
-    /** The version that {@code RouteReply.hashVersion} and a collection's metadata name. */
+    /** Hash version, recorded in {@code RouteReply.hashVersion} and in collection metadata. */
     public static final int VERSION = 1;
 
     private static final long PRIME_1 = 0x9E3779B185EBCA87L;
@@ -35,11 +37,11 @@ public final class ShardHash {
     private ShardHash() {}
 
     /**
-     * Hashes a point of a collection.
+     * Hashes a collection id and a point id.
      *
-     * @param collectionId the collection; read as unsigned
-     * @param idMost       upper 64 bits of the point id
-     * @param idLeast      lower 64 bits of the point id
+     * @param collectionId collection id, treated as unsigned
+     * @param idMost upper 64 bits of the point id
+     * @param idLeast lower 64 bits of the point id
      */
     @HotPath
     public static long hash(int collectionId, long idMost, long idLeast) {
@@ -55,14 +57,14 @@ public final class ShardHash {
     }
 
     /**
-     * Returns the shard of a hash.
+     * Maps a hash to its shard.
      *
-     * @param hash      of the point
+     * @param hash result of {@link #hash}
      * @param shardBits {@code log2} of the number of shards, 0 to 14
      */
     @HotPath
     public static int shardOf(long hash, int shardBits) {
-        // Two shifts, because one by 64 would be one by 0.
+        // Shift twice because Java treats a shift by 64 as a shift by 0.
         return (int) (hash >>> 1 >>> (Long.SIZE - 1 - shardBits));
     }
 

@@ -7,13 +7,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the newest {@link ShardTable} that its process has heard of.
+ * Routing cache for nodes and clients that holds the latest known {@link ShardTable}.
  *
- * <p>It is the routing cache of nodes and clients: one volatile read, then plain arrays. Any thread may read; any thread
- * may install, and a table is only ever replaced by one with a higher epoch, however replies overtake each other.
+ * <p>Thread-safe. A lookup is one volatile read followed by array reads. A table is installed only if its epoch is
+ * higher, so reordered responses cannot roll the cache back.
  *
- * <p>Whoever needs more than one fact about a point (shard, its epoch, its group) takes {@link #table()} once and asks
- * that, or the facts may be of two epochs.
+ * <p>Callers that need several values for a point (shard, shard epoch, group) must call {@link #table()} once and
+ * query that instance. Otherwise the values may come from different epochs.
  */
 public final class ShardRouter {
     private static final VarHandle TABLE = tableHandle();
@@ -22,11 +22,11 @@ public final class ShardRouter {
     private volatile History history;
 
     /**
-     * Which tables of the past can be brought up to date.
+     * Change history used to compute deltas against older tables.
      *
-     * @param epoch     of the table that this is of
-     * @param since     epoch from which on all changes are known
-     * @param changedAt by shard the epoch at which it changed last, or 0 if not since then
+     * @param epoch epoch of the latest table covered
+     * @param since oldest epoch from which all changes are recorded
+     * @param changedAt table epoch of each shard's last change, or 0 if it has no recorded change
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record History(long epoch, long since, long[] changedAt) {}
@@ -36,13 +36,13 @@ public final class ShardRouter {
         this.history = new History(first.epoch(), first.epoch(), new long[first.shardCount()]);
     }
 
-    /** Returns the newest table; acquire. */
+    /** Returns the latest table, with acquire semantics. */
     @HotPath
     public ShardTable table() {
         return table;
     }
 
-    /** Returns the group that owns a point by the newest table. */
+    /** Returns the group that owns a point according to the latest table. */
     @HotPath
     public int groupOf(int collectionId, long idMost, long idLeast) {
         ShardTable newest = table;
@@ -50,9 +50,9 @@ public final class ShardRouter {
     }
 
     /**
-     * Installs a table unless the one held is as new.
+     * Installs a table if its epoch is higher than the current one.
      *
-     * @return whether it was installed
+     * @return whether the table was installed
      */
     public boolean install(ShardTable candidate) {
         ShardTable held;
@@ -71,7 +71,7 @@ public final class ShardRouter {
         boolean isNext = known.epoch() == before.epoch() && before.shardCount() == after.shardCount();
         long[] changedAt = isNext ? known.changedAt().clone() : new long[after.shardCount()];
         for (int shard = 0; isNext && shard < changedAt.length; shard++) {
-            // An owner that is the same again has a higher epoch.
+            // A shard that moved away and back has the same owner but a higher epoch.
             if (before.shardEpoch(shard) != after.shardEpoch(shard) || before.groupOf(shard) != after.groupOf(shard)) {
                 changedAt[shard] = after.epoch();
             }
@@ -80,11 +80,12 @@ public final class ShardRouter {
     }
 
     /**
-     * Returns the shards that differ between a table of the past and a newer one.
+     * Returns the shards that changed between an older epoch and the current table.
      *
-     * @param newer     {@link #table()} as it was read
-     * @param heldEpoch of the table of the past
-     * @return null if that is not known: the table is too old, or another one was installed just now
+     * @param newer table obtained from {@link #table()}
+     * @param heldEpoch epoch of the older table
+     * @return the changed shards, or null if the epoch predates the history or another table was installed
+     *     concurrently
      */
     int @Nullable [] changesSince(ShardTable newer, long heldEpoch) {
         History known = history;

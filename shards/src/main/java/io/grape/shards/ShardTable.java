@@ -8,26 +8,25 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Which group owns each shard, at one epoch.
+ * Maps each shard to the Raft group that owns it at a given epoch.
  *
- * <p>Immutable, so any thread may read it, and whoever holds one sees a single state of the cluster: a search pins one
- * table for all of its requests. A change makes a new table with a higher epoch. Beside the table's epoch each shard has
- * its own, which rises by one with each change of its owner: that is what a write is checked against, so that moving one
- * shard does not turn away the writes to all others.
+ * <p>Immutable, so an instance is a consistent view of the cluster; a search uses one table for all its requests. A
+ * change creates a new table with a higher epoch. Each shard also has its own epoch, incremented whenever its owner
+ * changes. Writes are validated against the shard epoch, so migrating one shard does not reject writes to the others.
  *
- * <p>Looking up allocates nothing and takes one array read after the hash.
+ * <p>A lookup costs one hash and one array read, and does not allocate.
  */
 public final class ShardTable {
-    /** Most shards that a cluster may be created with. */
+    /** Maximum number of shards in a cluster. */
     public static final int MAX_SHARD_COUNT = 16_384;
 
-    /** Shards of a cluster that was not told otherwise. */
+    /** Default number of shards in a cluster. */
     public static final int DEFAULT_SHARD_COUNT = 1024;
 
     /** The epoch of a cluster's first table. */
     public static final long FIRST_EPOCH = 1;
 
-    /** In place of a group where there is more than one. */
+    /** Returned by {@link #soleOwner()} when more than one group owns shards. */
     public static final int SEVERAL_OWNERS = -1;
 
     private final long epoch;
@@ -39,19 +38,19 @@ public final class ShardTable {
     private final int soleOwner;
 
     /**
-     * Copies its arguments.
+     * Creates a table from copies of the arguments.
      *
-     * @param epoch        of the table
-     * @param shardToGroup owner of each shard; the length is a power of two from 1 to {@link #MAX_SHARD_COUNT}
-     * @param shardEpochs  epoch of each shard
-     * @param groups       every group that owns a shard, and any that does not; in any order
+     * @param epoch table epoch
+     * @param shardToGroup owner of each shard; the length must be a power of two from 1 to {@link #MAX_SHARD_COUNT}
+     * @param shardEpochs epoch of each shard
+     * @param groups all groups, in any order, including those that own no shards
      */
     public ShardTable(long epoch, short[] shardToGroup, long[] shardEpochs, Collection<ShardGroup> groups) {
         requireShardCount(shardToGroup.length);
         require(
                 shardEpochs.length == shardToGroup.length,
-                "the table has another number of shard epochs than of shards");
-        require(epoch >= FIRST_EPOCH, "the table's epoch is below 1");
+                "number of shard epochs does not match the number of shards");
+        require(epoch >= FIRST_EPOCH, "table epoch must be at least 1");
         this.epoch = epoch;
         this.shardBits = Integer.numberOfTrailingZeros(shardToGroup.length);
         this.shardToGroup = shardToGroup.clone();
@@ -60,13 +59,13 @@ public final class ShardTable {
         Arrays.sort(this.groups, (a, b) -> Integer.compare(a.groupId(), b.groupId()));
         this.groupSlot = slots(this.groups);
         for (int shard = 0; shard < shardToGroup.length; shard++) {
-            require(slotOf(shardToGroup[shard]) >= 0, "a shard belongs to a group that the table does not name");
-            require(shardEpochs[shard] >= FIRST_EPOCH, "a shard's epoch is below 1");
+            require(slotOf(shardToGroup[shard]) >= 0, "shard is assigned to a group that is not in the table");
+            require(shardEpochs[shard] >= FIRST_EPOCH, "shard epoch must be at least 1");
         }
         this.soleOwner = soleOwner(shardToGroup);
     }
 
-    /** The first table of a cluster: one group owns every shard. */
+    /** Creates an initial table in which one group owns every shard. */
     public static ShardTable of(int shardCount, ShardGroup group) {
         requireShardCount(shardCount);
         short[] owners = new short[shardCount];
@@ -115,20 +114,20 @@ public final class ShardTable {
         return owners[0];
     }
 
-    /** Returns the epoch of a shard: the number of its owners so far. */
+    /** Returns a shard's epoch, which starts at 1 and is incremented on each ownership change. */
     @HotPath
     public long shardEpoch(int shard) {
         return shardEpochs[shard];
     }
 
-    /** Returns the leader of a group as far as known, or {@link ShardGroup#NO_LEADER}, also for a group not named here. */
+    /** Returns a group's leader hint, or {@link ShardGroup#NO_LEADER} if the leader or the group is unknown. */
     @HotPath
     public int leaderOf(int groupId) {
         int slot = slotOf(groupId);
         return slot < 0 ? ShardGroup.NO_LEADER : groups[slot].leaderNodeId();
     }
 
-    /** Returns whether a node held a replica of a group when the table was made. Allocates nothing. */
+    /** Returns whether this table lists a node as a member of a group. Does not allocate. */
     public boolean isMember(int groupId, int nodeId) {
         int slot = slotOf(groupId);
         List<Integer> members = slot < 0 ? List.of() : groups[slot].members();
@@ -140,20 +139,20 @@ public final class ShardTable {
         return false;
     }
 
-    /** Returns the number of groups that are named, with or without shards. */
+    /** Returns the number of groups, including those that own no shards. */
     @HotPath
     public int groupCount() {
         return groups.length;
     }
 
-    /** Returns the groups by ascending id. */
+    /** Returns the groups in ascending id order. */
     public List<ShardGroup> groups() {
         return List.of(groups);
     }
 
-    /** Returns the table after a shard has changed its owner: its epoch and the table's rise by one. */
+    /** Returns a copy with a shard reassigned, and with the shard epoch and table epoch incremented. */
     public ShardTable withOwner(int shard, int groupId) {
-        require(slotOf(groupId) >= 0, "the new owner is not a group of the table");
+        require(slotOf(groupId) >= 0, "new owner is not a group in the table");
         short[] owners = shardToGroup.clone();
         long[] epochs = shardEpochs.clone();
         owners[shard] = (short) groupId;
@@ -162,31 +161,31 @@ public final class ShardTable {
     }
 
     /**
-     * Returns the table after several shards have changed their owners.
+     * Returns a copy with a delta applied.
      *
-     * @param newEpoch of the table
-     * @param shards   that changed
-     * @param owners   of each of them
-     * @param epochs   of each of them
-     * @param changed  the groups
+     * @param newEpoch epoch of the resulting table
+     * @param shards shards that changed
+     * @param owners new owner of each changed shard
+     * @param epochs new epoch of each changed shard
+     * @param changed all groups of the resulting table
      */
     ShardTable with(long newEpoch, int[] shards, short[] owners, long[] epochs, Collection<ShardGroup> changed) {
         short[] newOwners = shardToGroup.clone();
         long[] newEpochs = shardEpochs.clone();
         for (int i = 0; i < shards.length; i++) {
-            require(shards[i] >= 0 && shards[i] < newOwners.length, "a change names a shard that there is not");
+            require(shards[i] >= 0 && shards[i] < newOwners.length, "delta refers to a shard that does not exist");
             newOwners[shards[i]] = owners[i];
             newEpochs[shards[i]] = epochs[i];
         }
         return new ShardTable(newEpoch, newOwners, newEpochs, changed);
     }
 
-    /** Returns the table after the groups or their members have changed: the owners stay, the epoch rises by one. */
+    /** Returns a copy with the groups replaced and the epoch incremented. Shard ownership is unchanged. */
     public ShardTable withGroups(Collection<ShardGroup> changed) {
         return new ShardTable(epoch + 1, shardToGroup, shardEpochs, changed);
     }
 
-    /** Returns the table with another leader; leaders are hints, so the epoch stays. An unknown group changes nothing. */
+    /** Returns a table with a new leader hint and the same epoch. An unknown group is ignored. */
     public ShardTable withLeader(int groupId, int nodeId) {
         int slot = slotOf(groupId);
         if (slot < 0 || groups[slot].leaderNodeId() == nodeId) {
@@ -197,7 +196,7 @@ public final class ShardTable {
         return new ShardTable(epoch, shardToGroup, shardEpochs, List.of(changed));
     }
 
-    /** Refuses a number of shards that is not a power of two from 1 to {@link #MAX_SHARD_COUNT}. */
+    /** Checks that the shard count is a power of two from 1 to {@link #MAX_SHARD_COUNT}. */
     public static void requireShardCount(int shardCount) {
         if (Integer.bitCount(shardCount) != 1 || shardCount < 1 || shardCount > MAX_SHARD_COUNT) {
             throw new GrapeException(
@@ -230,12 +229,12 @@ public final class ShardTable {
         return groupId >= 0 && groupId < groupSlot.length ? groupSlot[groupId] : -1;
     }
 
-    /** Maps group ids to places in the sorted groups; -1 where there is no group. */
+    /** Maps each group id to its index in the sorted array, or to -1 if the id is unused. */
     private static short[] slots(ShardGroup[] groups) {
         short[] slots = new short[groups.length == 0 ? 0 : groups[groups.length - 1].groupId() + 1];
         Arrays.fill(slots, (short) -1);
         for (int i = 0; i < groups.length; i++) {
-            require(slots[groups[i].groupId()] < 0, "the table names a group twice");
+            require(slots[groups[i].groupId()] < 0, "table contains a duplicate group id");
             slots[groups[i].groupId()] = (short) i;
         }
         return slots;

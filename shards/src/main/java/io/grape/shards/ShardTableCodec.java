@@ -11,31 +11,32 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a {@link ShardTable} into a {@code RouteReply} and takes it out again. Stateless; any thread; not a hot path.
+ * Encodes a {@link ShardTable} into a {@code RouteReply} and decodes it. Stateless and thread-safe; not for hot
+ * paths.
  */
 public final class ShardTableCodec {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int CHANGE_BYTES = Integer.BYTES + Short.BYTES + Long.BYTES;
-    /** Of a shard in a whole table. */
+    /** Bytes per shard when the full table is sent. */
     private static final int WHOLE_BYTES = Short.BYTES + Long.BYTES;
 
     private static final long NO_BASE = -1;
 
     private ShardTableCodec() {}
 
-    /** What a node knows of who leads a group; each of them changes without the table. */
+    /** A node's view of group leadership, which changes independently of the table. */
     public interface Leaders {
         /** Returns the leader, or {@link ShardGroup#NO_LEADER}. */
         int nodeId(int groupId);
 
-        /** Returns the term in which it leads. */
+        /** Returns the leader's term. */
         long term(int groupId);
 
-        /** Returns the last entry of the group that is known to be committed; 0 if nothing is known of the group. */
+        /** Returns the group's highest known commit index, or 0 if unknown. */
         long commitIndex(int groupId);
     }
 
-    /** As {@link #encode(ShardTable, long, Leaders, RouteReplyEncoder)}, with the leaders that the table names. */
+    /** Like {@link #encode(ShardTable, long, Leaders, RouteReplyEncoder)}, using the table's leader hints. */
     public static void encode(ShardTable table, long heldEpoch, RouteReplyEncoder reply) {
         Leaders named = new Leaders() {
             @Override
@@ -57,14 +58,14 @@ public final class ShardTableCodec {
     }
 
     /**
-     * Encodes who leads, and the newest table of a router unless the asker holds one that is as new: only what changed since that, if the
-     * router knows it and the asker takes it.
+     * Encodes the leaders and, if the requester's table is stale, the router's current table. Sends a delta instead
+     * of the full table when one is accepted, available and smaller.
      *
-     * @param router       whose table is sent
-     * @param heldEpoch    epoch of the asker's table, or -1
-     * @param takesChanges whether the asker understands them
-     * @param leaders      as they are known now
-     * @param reply        wrapped, with session and correlation id set
+     * @param router source of the table
+     * @param heldEpoch epoch of the requester's table, or -1 if it has none
+     * @param takesChanges whether the requester accepts a delta
+     * @param leaders current leadership
+     * @param reply wrapped encoder with the session id and correlation id set
      */
     public static void encode(
             ShardRouter router, long heldEpoch, boolean takesChanges, Leaders leaders, RouteReplyEncoder reply) {
@@ -75,12 +76,12 @@ public final class ShardTableCodec {
     }
 
     /**
-     * Encodes who leads, and the table unless the asker holds one that is as new.
+     * Encodes the leaders and, if the requester's table is stale, the full table.
      *
-     * @param table     to send
-     * @param heldEpoch epoch of the asker's table, or -1
-     * @param leaders   as they are known now
-     * @param reply     wrapped, with session and correlation id set
+     * @param table table to send
+     * @param heldEpoch epoch of the requester's table, or -1 if it has none
+     * @param leaders current leadership
+     * @param reply wrapped encoder with the session id and correlation id set
      */
     public static void encode(ShardTable table, long heldEpoch, Leaders leaders, RouteReplyEncoder reply) {
         encode(table, heldEpoch, null, leaders, reply);
@@ -125,13 +126,13 @@ public final class ShardTableCodec {
     }
 
     /**
-     * Decodes a table.
+     * Decodes a full table, or applies a delta to the cached one.
      *
-     * @param reply wrapped; its frame was checked
-     * @param held  table that the asker holds, or null
-     * @return the table, or null when the reply says that the one held is as new, or holds changes of another one
-     * @throws GrapeException with {@code UNSUPPORTED_VERSION} for another hash, {@code MALFORMED_MESSAGE} or
-     *     {@code INVALID_CONFIGURATION} for a table that contradicts itself
+     * @param reply decoder wrapping a validated frame
+     * @param held the requester's cached table, or null
+     * @return the new table, or null if the cached table is current or the delta has a different base epoch
+     * @throws GrapeException with {@code UNSUPPORTED_VERSION} if the hash version differs, or with
+     *     {@code MALFORMED_MESSAGE} or {@code INVALID_CONFIGURATION} if the table is inconsistent
      */
     public static @Nullable ShardTable decode(RouteReplyDecoder reply, @Nullable ShardTable held) {
         long epoch = reply.epoch();
@@ -140,8 +141,7 @@ public final class ShardTableCodec {
         if (reply.hashVersion() != ShardHash.VERSION) {
             throw new GrapeException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster maps points to shards by hash version " + reply.hashVersion() + "; this build knows "
-                            + ShardHash.VERSION + ": use a build of the cluster's version");
+                    "the cluster uses shard hash version " + reply.hashVersion() + ", but this build supports version " + ShardHash.VERSION + "; use a build that matches the cluster");
         }
         List<ShardGroup> groups = new ArrayList<>();
         for (RouteReplyDecoder.GroupsDecoder group : reply.groups()) {

@@ -1,14 +1,15 @@
 /**
- * Which shard a point belongs to, which group owns the shard, and how that table is read, sent and replaced.
+ * Routes points to shards, and shards to Raft groups. Start with {@link io.grape.shards.ShardTable}.
  *
  * <pre>
  *   (collection, point id) --ShardHash--> shard --ShardTable--> group --> leader, members
  *                                                   ^
- *                            ShardRouter: one volatile read of the newest table
+ *                            ShardRouter: one volatile read of the latest table
  * </pre>
  *
- * <p>Nodes and clients route on any thread; tables are immutable and replaced as a whole. This module does no I/O and
- * knows neither the network nor Raft: the owner of the table is group 0, and who asks it is the caller's part.
+ * <p>Tables are immutable and replaced atomically, so nodes and clients can route on any thread. This module does no
+ * I/O and does not depend on the transport or Raft. The metadata group holds the authoritative table, and callers are
+ * responsible for fetching it.
  */
 @NullMarked
 package io.grape.shards;

@@ -3,9 +3,7 @@ package io.grape.shards;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/**
- * XXH64 for inputs of any length, written from the xxHash specification step by step and for nothing but comparison.
- */
+/** Reference implementation of XXH64 for any input length, transcribed from the xxHash specification. */
 public final class ReferenceXxHash64 {
     private static final long P1 = Long.parseUnsignedLong("11400714785074694791");
     private static final long P2 = Long.parseUnsignedLong("14029467366897019727");
@@ -21,7 +19,7 @@ public final class ReferenceXxHash64 {
         if (input.length < 32) {
             acc = seed + P5;
         } else {
-            // Steps 1 to 3: four accumulators over stripes of 32 bytes, then their convergence.
+            // Steps 1 to 3: process 32-byte stripes with four accumulators, then merge them.
             long[] lanes = {seed + P1 + P2, seed + P2, seed, seed - P1};
             while (in.remaining() >= 32) {
                 for (int i = 0; i < 4; i++) {
@@ -36,7 +34,7 @@ public final class ReferenceXxHash64 {
                 acc = (acc ^ round(0, lane)) * P1 + P4;
             }
         }
-        // Step 4: the length. Step 5: what is left of the input.
+        // Step 4: add the input length. Step 5: consume the remaining input.
         acc += input.length;
         while (in.remaining() >= 8) {
             acc = Long.rotateLeft(acc ^ round(0, in.getLong()), 27) * P1 + P4;
@@ -47,7 +45,7 @@ public final class ReferenceXxHash64 {
         while (in.hasRemaining()) {
             acc = Long.rotateLeft(acc ^ (in.get() & 0xFF) * P5, 11) * P1;
         }
-        // Step 6: the avalanche.
+        // Step 6: final mix (avalanche).
         acc = (acc ^ acc >>> 33) * P2;
         acc = (acc ^ acc >>> 29) * P3;
         return acc ^ acc >>> 32;

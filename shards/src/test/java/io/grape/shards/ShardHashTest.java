@@ -20,7 +20,7 @@ class ShardHashTest {
     private static final int SHARD_BITS = 10;
     private static final int KEYS = 500 * SHARDS;
 
-    /** The xxHash project's own figures: the empty string, "a", "abc". */
+    /** Uses the test vectors published by the xxHash project. */
     @ParameterizedTest
     @CsvSource({"'', ef46db3751d8e999", "a, d24ec4f1a98c6e5b", "abc, 44bc2cf5ad770999"})
     void theReferenceAgreesWithPublishedFigures(String text, String hash) {
@@ -28,7 +28,7 @@ class ShardHashTest {
                 .isEqualTo(hash);
     }
 
-    /** The sanity buffer of xxHash's own self-test, at lengths that take every branch of the specification. */
+    /** Uses the sanity buffer from the xxHash self-test, at lengths that cover every branch of the algorithm. */
     @ParameterizedTest
     @CsvSource({
         "1, 0, 0xe934a84adb052768",
@@ -86,7 +86,7 @@ class ShardHashTest {
         assertThat(wrong).isZero();
     }
 
-    /** Version 1 for ever: a build that disagrees here would look for points where they are not. */
+    /** These values must never change, or existing points would be routed to the wrong shard. */
     @ParameterizedTest
     @CsvSource({
         "0, 0, 0, 0xbb3302e8a9608868",

@@ -41,7 +41,7 @@ class ShardTableCodecTest {
         assertThat(ShardTableCodec.decode(wrapped(), null)).isNull();
     }
 
-    /** A client that asks now and then ends with the same tables as the node, by changes where they are known. */
+    /** A client that polls occasionally reconstructs the node's table from deltas. */
     @Test
     void whatChangedSinceTheTableThatIsHeldIsEnough() {
         Random random = new Random(7);
@@ -70,14 +70,14 @@ class ShardTableCodecTest {
             assertThat(length).isLessThan(whole / 4);
             held = heard == null ? held : heard;
         }
-        assertThat(encode(router, first.epoch() - 1, true)).as("too old").isGreaterThan(whole - 100);
+        assertThat(encode(router, first.epoch() - 1, true)).as("epoch predates the history").isGreaterThan(whole - 100);
         assertThat(ShardTableCodec.decode(wrapped(), null)).isEqualTo(newest);
-        assertThat(encode(router, held.epoch() - 1, false)).as("not taken").isGreaterThan(whole - 100);
+        assertThat(encode(router, held.epoch() - 1, false)).as("delta not accepted").isGreaterThan(whole - 100);
         encode(router, held.epoch() - 1, true);
         assertThat(ShardTableCodec.decode(wrapped(), first))
-                .as("changes of another table")
+                .as("delta with a different base epoch")
                 .isNull();
-        assertThat(ShardTableCodec.decode(wrapped(), null)).as("of no table").isNull();
+        assertThat(ShardTableCodec.decode(wrapped(), null)).as("delta without a cached table").isNull();
     }
 
     @Test

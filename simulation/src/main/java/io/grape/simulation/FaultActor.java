@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Does to a cluster what a script says. */
+/** Injects the faults of a {@code FaultScript} into a simulated cluster. */
 final class FaultActor {
     private static final long MS = 1_000_000;
     private static final long US = 1_000;
@@ -26,7 +26,7 @@ final class FaultActor {
         this.network = network;
     }
 
-    /** A free or unfinished file is older than every segment. */
+    /** Returns a segment file's sequence number. A free or incomplete file sorts before every segment. */
     private static long sequenceOf(ByteBuffer file) {
         SegmentDescriptor.Header header =
                 file.capacity() < SegmentDescriptor.HEADER_LENGTH ? null : SegmentDescriptor.decode(file);
@@ -92,7 +92,10 @@ final class FaultActor {
         }
     }
 
-    /** A voter-to-be that is no member yet is made a learner first; asked again, it becomes a voter when it has caught up. */
+    /**
+     * Requests a membership change; both arguments are node bit masks. A target voter that is not yet a member is
+     * added as a learner first, and a repeated call promotes it once it has caught up.
+     */
     void changeMembers(int groupId, int voters, int learners) {
         SimNode leader = cluster.leader(groupId);
         if (leader == null) {
@@ -129,7 +132,7 @@ final class FaultActor {
         return nodes;
     }
 
-    /** Returns whether the node leads a group, as far as it knows. */
+    /** Returns whether the node is running and has the leader role in the group, possibly in a stale term. */
     static boolean leads(SimNode node, int groupId) {
         return node.isUp() && node.raft(groupId).role() == Role.LEADER;
     }

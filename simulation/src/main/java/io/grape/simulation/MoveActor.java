@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Asks for hand-offs of shards, and strikes at their steps. */
+/** Simulated operator that starts and aborts shard migrations, and injects faults when they reach given steps. */
 final class MoveActor {
     private static final long MS = 1_000_000;
 
@@ -42,7 +42,7 @@ final class MoveActor {
         return struck;
     }
 
-    /** As the leader of group 0 does when somebody asks for it. */
+    /** Proposes a migration on the metadata leader, as an admin request would. */
     void move(int shard, int wanted) {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         if (leader == null) {
@@ -58,7 +58,7 @@ final class MoveActor {
                 HostedGroups.METADATA, MoveCommand.ofGroupZero(MigrationAction.START, shard, id, owner, destination));
     }
 
-    /** As a coordinator does that somebody told to give up. */
+    /** Proposes an abort of the shard's latest migration, as the coordinator does on request. */
     void giveUp(int shard) {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         MigrationTable.Entry last = leader == null ? null : last(leader, shard);
@@ -79,7 +79,7 @@ final class MoveActor {
                 .orElse(null);
     }
 
-    /** What was proposed long ago comes once more, to whoever leads its group now. */
+    /** Proposes randomly chosen earlier commands again, on the current leaders of their groups. */
     void echo(int count) {
         List<MoveLog.Sent> sent = log.sent();
         for (int i = 0; i < count && !sent.isEmpty(); i++) {
@@ -104,9 +104,9 @@ final class MoveActor {
         due.clear();
     }
 
-    /** In the middle of a node's turn: only noted. */
+    /** Called during a node's duty cycle, so matching faults are queued until the cycle ends. */
     private void onStep(MoveEvent event) {
-        cluster.tell(() -> "step " + event);
+        cluster.tell(() -> "migration step " + event);
         for (Iterator<AtStep> each = armed.iterator(); each.hasNext(); ) {
             AtStep fault = each.next();
             if (fault.step() == event.step().number() && (fault.applied() == 1) == event.isApplied()) {
@@ -116,7 +116,7 @@ final class MoveActor {
         }
     }
 
-    /** Does what was noted in the turn that has ended. */
+    /** Injects the faults that were queued during the last duty cycle. */
     void strikeWhatIsDue() {
         if (!due.isEmpty()) {
             List<Runnable> now = List.copyOf(due);
@@ -143,7 +143,7 @@ final class MoveActor {
             case AtStep.METADATA_LEADER -> leader(HostedGroups.METADATA);
             case AtStep.WHO_SAW_IT -> List.of(event.nodeId());
             case AtStep.EVERYONE -> cluster.allNodes();
-            default -> throw new IllegalArgumentException("no such victim: " + fault);
+            default -> throw new IllegalArgumentException("unknown victim in " + fault);
         };
     }
 
@@ -152,14 +152,14 @@ final class MoveActor {
         return leader == null ? List.of() : List.of(leader.nodeId());
     }
 
-    /** Returns whether group 0's leader knows that a shard is on its way. */
+    /** Returns whether the metadata leader has an unfinished migration for the shard. */
     boolean isMoving(int shard) {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         MigrationTable.Entry last = leader == null ? null : last(leader, shard);
         return last != null && !last.isFinished();
     }
 
-    /** Returns whether group 0's leader knows of no hand-off that is going on. */
+    /** Returns whether there is a metadata leader and all its migrations have finished. */
     boolean isAtRest() {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         return leader != null
@@ -173,7 +173,7 @@ final class MoveActor {
             case Fault.GiveUp(int shard) -> giveUp(shard);
             case Fault.Echo(int count) -> echo(count);
             case AtStep atStep -> arm(atStep);
-            default -> throw new IllegalArgumentException("no hand-off: " + fault);
+            default -> throw new IllegalArgumentException("not a migration fault: " + fault);
         }
     }
 }

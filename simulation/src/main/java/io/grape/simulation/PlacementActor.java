@@ -29,7 +29,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator: lets nodes join and leave and moves replicas, asking again until group 0 says so. Strikes at the steps of all that.
+ * Simulated operator that adds and removes nodes and moves replicas, retrying each request until the metadata group
+ * reflects it. Also injects faults when these operations reach given stages.
  */
 final class PlacementActor {
     private static final long MS = 1_000_000;
@@ -48,7 +49,7 @@ final class PlacementActor {
     private long struck;
     private long moved;
 
-    /** Something that the operator wants, as a step towards it; true when there is nothing left to do. */
+    /** A pending admin request. Each call issues its next command and returns true once the request is complete. */
     @FunctionalInterface
     private interface Wish {
         boolean bringOn(SimNode leader, ClusterState state);
@@ -68,7 +69,7 @@ final class PlacementActor {
         return struck;
     }
 
-    /** Returns the replicas that came to stand where they should. */
+    /** Returns the number of completed replica moves. */
     long moved() {
         return moved;
     }
@@ -86,7 +87,7 @@ final class PlacementActor {
             }
             case MoveReplica move -> wishes.add(new Relocation(move));
             case AtReplicaStep atStep -> armed.add(atStep);
-            default -> throw new IllegalArgumentException("nothing about replicas: " + fault);
+            default -> throw new IllegalArgumentException("not a placement fault: " + fault);
         }
     }
 
@@ -99,12 +100,12 @@ final class PlacementActor {
         due.clear();
     }
 
-    /** Returns whether group 0 has yet to take up a move of a replica. */
+    /** Returns whether a requested replica move has not yet been accepted by the metadata group. */
     boolean isRelocating() {
         return wishes.stream().anyMatch(Relocation.class::isInstance);
     }
 
-    /** Asks for what is not done yet. */
+    /** Retries the pending requests if the retry interval has elapsed. */
     void turn(long nowNs) {
         if (wishes.isEmpty() || nowNs < askNs) {
             return;
@@ -123,7 +124,7 @@ final class PlacementActor {
 
     private boolean join(SimNode leader, ClusterState state, int node) {
         if (state.registry().isRemoved(node)) {
-            // Somebody has told it to go since.
+            // The node was removed after the join was requested.
             return true;
         }
         if (!state.nodes().contains(node)) {
@@ -173,7 +174,7 @@ final class PlacementActor {
                 .clientId(OPERATOR)
                 .sequence(sequence)
                 .acknowledgedThrough(sequence - 1)
-                // Else it would be refused once anyone was forgotten.
+                // Without this index, the request is rejected once any client's deduplication state has expired.
                 .knownIndex(leader.appliedIndex(HostedGroups.METADATA))
                 .nodeId(node)
                 .isForced(BooleanType.FALSE)
@@ -181,7 +182,7 @@ final class PlacementActor {
         propose(leader, buffer, MessageHeaderEncoder.ENCODED_LENGTH + change.encodedLength());
     }
 
-    /** A replica that somebody moves: from where to where is decided when the group is at rest. */
+    /** A manual replica move. Source and target nodes are chosen once the group's membership has settled. */
     private final class Relocation implements Wish {
         private final MoveReplica asked;
         private @Nullable List<Integer> target;
@@ -204,7 +205,7 @@ final class PlacementActor {
                 wanted = targetOf(group, state);
                 target = wanted;
             }
-            // A node of the target may have been told to leave since.
+            // A target node may have started draining or been removed in the meantime.
             boolean mayStand = !wanted.isEmpty()
                     && wanted.stream()
                             .allMatch(node -> state.nodes().contains(node)
@@ -245,7 +246,7 @@ final class PlacementActor {
         }
     }
 
-    /** In the middle of a node's turn: only noted. */
+    /** Called during a node's duty cycle, so matching faults are queued until the cycle ends. */
     private void onStage(ReplicaEvent event) {
         cluster.tell(() -> "replica step " + event);
         moved += event.stage() == ReplicaStage.REPORT && event.isApplied() ? 1 : 0;
@@ -259,7 +260,7 @@ final class PlacementActor {
         }
     }
 
-    /** Looks for steps that are no entries, as far as somebody waits for them. */
+    /** Detects the stages that have no log entry, if an armed fault is waiting for one. */
     void look(SimNode node) {
         boolean isWanted =
                 armed.stream().anyMatch(fault -> !ReplicaStage.of(fault.step()).isEntry());
@@ -281,7 +282,7 @@ final class PlacementActor {
         }
     }
 
-    /** Does what was noted in the turn that has ended. */
+    /** Injects the faults that were queued during the last duty cycle. */
     void strikeWhatIsDue() {
         if (!due.isEmpty()) {
             List<Runnable> now = List.copyOf(due);
@@ -305,7 +306,7 @@ final class PlacementActor {
             case AtReplicaStep.METADATA_LEADER -> leader(HostedGroups.METADATA);
             case AtReplicaStep.WHO_SAW_IT -> List.of(event.nodeId());
             case AtReplicaStep.EVERYONE -> cluster.allNodes();
-            default -> throw new IllegalArgumentException("no such victim: " + fault);
+            default -> throw new IllegalArgumentException("unknown victim in " + fault);
         };
     }
 
@@ -318,7 +319,7 @@ final class PlacementActor {
         return leader == null ? List.of() : List.of(leader.nodeId());
     }
 
-    /** Returns whether everything that was wanted is done and every group stands where it should. */
+    /** Returns whether all requests are complete and every group has reached its target placement. */
     boolean isAtRest() {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         if (leader == null || !wishes.isEmpty()) {
@@ -331,11 +332,11 @@ final class PlacementActor {
                         && group.phase() != GroupPhase.RETIRING);
     }
 
-    /** Says what is not at rest, for people. */
+    /** Describes the pending requests, unsettled groups and active migrations for a failure message. */
     String unrest() {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         if (leader == null) {
-            return "group 0 has no leader";
+            return "metadata group has no leader";
         }
         List<GroupReplicas> groups = stateOf(leader).replicas().groups();
         List<GroupReplicas> elsewhere = groups.stream()
@@ -343,13 +344,13 @@ final class PlacementActor {
                         || group.phase() == GroupPhase.FORMING
                         || group.phase() == GroupPhase.RETIRING)
                 .toList();
-        return wishes.size() + " wishes are left, " + elsewhere.size() + " of " + groups.size()
-                + " groups are not at rest, the first of them "
-                + elsewhere.stream().limit(3).toList() + "; shards on their way: "
-                + stateOf(leader).liveMigrations().stream().limit(3).toList();
+        return wishes.size() + " admin requests pending, " + elsewhere.size() + " of " + groups.size() + " groups unsettled, including " + elsewhere.stream().limit(3).toList() + "; active migrations: " + stateOf(leader).liveMigrations().stream().limit(3).toList();
     }
 
-    /** Returns whether group 0's leader knows of a group with such a replica; any replica for group 0. */
+    /**
+     * Returns whether the metadata leader lists the node as a voter of the group. For the metadata group, learners
+     * count too.
+     */
     boolean knows(int groupId, int nodeId) {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         if (leader == null) {
@@ -362,7 +363,7 @@ final class PlacementActor {
         return group != null && group.voters().contains(nodeId);
     }
 
-    /** Returns whether group 0's leader knows of a group, whose replicas were founded. */
+    /** Returns whether the group has been bootstrapped and has reported its members to the metadata leader. */
     boolean knows(int groupId) {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
         if (leader == null) {

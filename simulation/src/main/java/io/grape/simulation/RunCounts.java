@@ -1,21 +1,21 @@
 package io.grape.simulation;
 
 /**
- * How much happened in a run, or in many.
+ * Statistics of one run, or totals over several runs.
  *
- * @param steps        turns of nodes
- * @param simulatedNs  virtual time
- * @param committed    log entries
- * @param acknowledged writes
- * @param operations   requests that clients had answered
- * @param elections    leaders that there were
- * @param starts       processes that were started
- * @param installedSnapshots that nodes had from others
- * @param packets      that were sent
- * @param moved        hand-offs of shards that were committed
- * @param aborted      hand-offs that were aborted
- * @param struck       faults that waited for a step of a move and met it
- * @param relocated    replicas that came to stand where they should
+ * @param steps node duty cycles executed
+ * @param simulatedNs elapsed virtual time
+ * @param committed log entries committed
+ * @param acknowledged writes acknowledged to clients
+ * @param operations client requests completed successfully
+ * @param elections leaders elected
+ * @param starts attempts to start a node process
+ * @param installedSnapshots snapshots installed from peers
+ * @param packets packets sent
+ * @param moved shard migrations committed
+ * @param aborted shard migrations aborted
+ * @param struck faults triggered by a step of a migration or replica move
+ * @param relocated replica moves completed
  */
 public record RunCounts(
         long steps,
@@ -31,10 +31,10 @@ public record RunCounts(
         long aborted,
         long struck,
         long relocated) {
-    /** Nothing. */
+    /** Statistics with all counters at zero. */
     public static final RunCounts ZERO = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /** Returns the sums. */
+    /** Returns the sum of these statistics and {@code other}. */
     public RunCounts plus(RunCounts other) {
         return new RunCounts(
                 steps + other.steps,

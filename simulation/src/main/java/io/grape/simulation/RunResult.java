@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one run.
+ * The result of one simulation run.
  *
- * @param seed      that it was made of
- * @param script    what went wrong in it
- * @param violation the rule that was broken, or null
- * @param eventHash of all that happened
- * @param counts    how much happened
- * @param trace     what happened last, if it was asked for
+ * @param seed random seed of the run
+ * @param script faults that were injected
+ * @param violation the invariant violation, or null if the run passed
+ * @param eventHash hash of all events, equal for identical runs
+ * @param counts statistics of the run
+ * @param trace most recent events; empty unless tracing was enabled
  */
 public record RunResult(
         long seed,
@@ -22,12 +22,12 @@ public record RunResult(
         long eventHash,
         RunCounts counts,
         List<String> trace) {
-    /** Copies the lists. */
+    /** Makes an immutable copy of the trace. */
     public RunResult {
         trace = List.copyOf(trace);
     }
 
-    /** Returns whether every rule held. */
+    /** Returns whether the run ended without an invariant violation. */
     public boolean isGood() {
         return violation == null;
     }

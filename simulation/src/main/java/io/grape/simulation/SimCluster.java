@@ -24,15 +24,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes, the clients and what is between them. Time passes in steps of random length; in each one packets arrive, faults
- * happen, and nodes and clients have a turn, in random order. After each turn everything is checked.
+ * A simulated cluster of nodes and clients on a virtual network.
+ *
+ * <p>Time advances in steps of random length. Each step injects the faults that are due, delivers packets, runs one
+ * duty cycle of every node, starting at a random one, and then runs the clients. Invariants are checked after each
+ * node's cycle. Not thread-safe.
  */
 final class SimCluster {
     private static final long MS = 1_000_000;
     private static final long MIN_STEP_NS = 200_000;
     private static final long MAX_STEP_NS = 800_000;
 
-    /** Steps are longer with more groups than these, each of which is checked after each turn. */
+    /** The step length is multiplied for every this many groups, because each group is checked after each cycle. */
     private static final int GROUPS_A_STEP = 256;
 
     private static final long SUPERVISOR_NS = 100 * MS;
@@ -62,10 +65,12 @@ final class SimCluster {
     private long victims;
 
     /**
-     * @param seed     all chance comes from it
-     * @param script   all faults come from it
-     * @param isTraced whether lines are kept
-     * @param tracer   follows all replicas
+     * Creates a cluster with all nodes stopped.
+     *
+     * @param seed source of all randomness
+     * @param script faults to inject
+     * @param isTraced whether to record a text trace
+     * @param tracer observer of all replicas
      */
     SimCluster(SimulationConfig config, long seed, FaultScript script, boolean isTraced, ReplicaTracer tracer) {
         SplittableRandom root = new SplittableRandom(seed);
@@ -104,12 +109,14 @@ final class SimCluster {
         }
     }
 
-    /** One seed in four: leases hold only while no clock jumps, and everything else is to be tried with jumps. */
+    /**
+     * Enables lease reads for one seed in four. Leases are safe only without clock jumps, which the other seeds test.
+     */
     static boolean hasLeases(long seed) {
         return seed % 4 == 0;
     }
 
-    /** What clients were told goes to the checks. */
+    /** Forwards client acknowledgements to the checker. */
     private final class Listener implements WorkloadListener {
         @Override
         public LongUnaryOperator onAcknowledged(
@@ -124,7 +131,7 @@ final class SimCluster {
         }
     }
 
-    /** Notes a line, if lines are kept. */
+    /** Adds a line to the trace if tracing is enabled. */
     void tell(Supplier<String> line) {
         trace.add(line);
     }
@@ -133,7 +140,7 @@ final class SimCluster {
         return placement;
     }
 
-    /** A machine is there from now on. */
+    /** Adds the node's machine to the simulation and starts its process. */
     void admit(int nodeId) {
         if (isAbsent[nodeId]) {
             isAbsent[nodeId] = false;
@@ -141,12 +148,12 @@ final class SimCluster {
         }
     }
 
-    /** Returns whether there is such a machine, running or not. */
+    /** Returns whether the node's machine exists, whether or not its process is running. */
     boolean isThere(int nodeId) {
         return !isAbsent[nodeId];
     }
 
-    /** A machine is switched off for good. */
+    /** Shuts the node's machine down permanently. */
     void dismiss(int nodeId) {
         crash(nodeId, false);
         isAbsent[nodeId] = true;
@@ -161,7 +168,7 @@ final class SimCluster {
         return nodes.stream().map(SimNode::nodeId).toList();
     }
 
-    /** Ends a node's process at a step of a move, if one runs, and lets it be started by whoever supervises it. */
+    /** Crashes a running node on behalf of a step-triggered fault and schedules its restart. */
     void strike(int nodeId, boolean power, long pauseNs) {
         if (nodes.get(nodeId).isUp()) {
             victims++;
@@ -170,17 +177,17 @@ final class SimCluster {
         }
     }
 
-    /** Returns how many processes were ended at a step of a move. */
+    /** Returns the number of crashes caused by step-triggered faults. */
     long victims() {
         return victims;
     }
 
-    /** Returns whether a process runs on every machine that is there. */
+    /** Returns whether every provisioned node is running. */
     boolean areAllUp() {
         return nodes.stream().allMatch(node -> node.isUp() || isAbsent[node.nodeId()]);
     }
 
-    /** Lets something happen now. */
+    /** Injects a fault immediately. */
     void act(Fault fault) {
         trace.add(() -> "fault " + fault);
         actor.act(fault);
@@ -221,7 +228,7 @@ final class SimCluster {
         return trace.lines();
     }
 
-    /** Starts a node's process, if none runs and its disk is not damaged. */
+    /** Starts a provisioned node, unless it is already running or has failed on a corrupt disk. */
     void start(int nodeId) {
         SimNode node = nodes.get(nodeId);
         if (node.state() != SimNode.State.DOWN || isAbsent[nodeId]) {
@@ -231,31 +238,31 @@ final class SimCluster {
         supervisorAtNs[nodeId] = 0;
         FaultException refused = node.start();
         if (refused == null) {
-            trace.add(() -> "node " + nodeId + " starts, life " + node.incarnation());
+            trace.add(() -> "node " + nodeId + " started, incarnation " + node.incarnation());
             checker.started(nodeId);
             return;
         }
-        trace.add(() -> "node " + nodeId + " does not start: " + refused.code() + " " + refused.getMessage());
+        trace.add(() -> "node " + nodeId + " failed to start: " + refused.code() + " " + refused.getMessage());
         if (node.state() == SimNode.State.DAMAGED && !node.disk().isDamaged()) {
             throw new Violation(
                     Violation.Rule.NODE_FAILURE,
-                    "node " + nodeId + " refuses a disk that nobody damaged: " + refused.getMessage(),
+                    "node " + nodeId + " reported corruption on an intact disk: " + refused.getMessage(),
                     refused);
         }
         supervisorAtNs[nodeId] = clock.nanoTime() + SUPERVISOR_NS;
     }
 
     void crash(int nodeId, boolean power) {
-        trace.add(() -> "node " + nodeId + (power ? " loses power" : " is killed"));
+        trace.add(() -> "node " + nodeId + (power ? " lost power" : " killed"));
         nodes.get(nodeId).crash(power);
     }
 
-    /** Returns the number of groups, group 0 among them. */
+    /** Returns the number of groups, including the metadata group. */
     int groups() {
         return groups;
     }
 
-    /** Returns the leader of a group of the highest term, or null. */
+    /** Returns the group's leader with the highest term, or null if there is none. */
     @Nullable
     SimNode leader(int groupId) {
         SimNode leader = null;
@@ -269,14 +276,14 @@ final class SimCluster {
         return leader;
     }
 
-    /** Lets time pass until then. */
+    /** Runs steps until virtual time reaches {@code endNs}. */
     void runUntil(long endNs) {
         while (clock.nanoTime() < endNs) {
             step();
         }
     }
 
-    /** Does one step. */
+    /** Advances the simulation by one step. */
     void step() {
         long stepNs = MIN_STEP_NS + random.nextLong(MAX_STEP_NS - MIN_STEP_NS);
         clock.advance(stepNs * Math.ceilDiv(config.groups(), GROUPS_A_STEP));
@@ -319,11 +326,11 @@ final class SimCluster {
         steps++;
         checker.beforeTurn(nodeId);
         FaultException fault = turn(node);
-        // What the process did before the fault in this turn has happened, and may have been told to others.
+        // Check even after a fault: work done earlier in the cycle may already be visible to other nodes.
         checker.afterTurn(nodeId);
         trace.addRoles(node, groups);
         if (fault != null) {
-            trace.add(() -> "node " + nodeId + " stops: " + fault.getMessage());
+            trace.add(() -> "node " + nodeId + " stopped: " + fault.getMessage());
             node.crash(false);
             supervisorAtNs[nodeId] = clock.nanoTime() + SUPERVISOR_NS;
         }
@@ -343,9 +350,9 @@ final class SimCluster {
         }
     }
 
-    /** Ends every fault: links work, disks have room, nodes run unless an operator would have to help. */
+    /** Clears all faults: restores links, frees disk space and restarts every node that needs no manual repair. */
     void heal() {
-        trace.add(() -> "everything is healed");
+        trace.add(() -> "all faults healed");
         nextFault = script.size();
         moves.disarm();
         placement.disarm();
@@ -361,12 +368,12 @@ final class SimCluster {
         }
     }
 
-    /** Says which replicas do not stand where they should, for people. */
+    /** Describes unfinished placement work for a failure message; empty if there is none. */
     String unrest() {
         return config.placement().isOn() && !placement.isAtRest() ? "; " + placement.unrest() : "";
     }
 
-    /** Returns whether every group has a leader and all members that can run have applied what it has committed. */
+    /** Returns whether every group has a leader and all running members have applied its entire log. */
     boolean isConverged() {
         for (int groupId = 0; groupId < groups; groupId++) {
             boolean isThere = !config.placement().isOn() || placement.knows(groupId);
@@ -393,7 +400,7 @@ final class SimCluster {
         return index == raft.lastIndex() && !members.isJoint();
     }
 
-    /** Asks every group now and then to have every node as a voter again. Returns whether all do. */
+    /** Periodically requests that every node be a voter in every group, and returns whether that is the case. */
     boolean restoreMembers() {
         boolean isDue = clock.nanoTime() >= membersAtNs;
         membersAtNs = isDue ? clock.nanoTime() + MEMBERS_NS : membersAtNs;
@@ -411,11 +418,11 @@ final class SimCluster {
         return isRestored;
     }
 
-    /** Checks what every replica holds of shards, when nothing goes on any more. */
+    /** Checks every replica's shard ownership and rows. Call after all migrations have finished. */
     void checkShards() {
         for (SimNode node : nodes) {
             for (int groupId = 1; node.isUp() && groupId < groups; groupId++) {
-                // A replica that has left keeps what it had.
+                // Skip removed replicas, which retain stale state.
                 if (!config.placement().isOn() || placement.knows(groupId, node.nodeId())) {
                     checker.checkEnd(node.nodeId(), groupId, node.table(), node.state(groupId));
                 }
@@ -423,7 +430,7 @@ final class SimCluster {
         }
     }
 
-    /** Returns how much happened. */
+    /** Returns the statistics of the run so far. */
     RunCounts counts() {
         long operations = clients.stream().mapToLong(SimClient::completed).sum();
         return new RunCounts(

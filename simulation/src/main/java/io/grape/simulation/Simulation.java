@@ -23,13 +23,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Runs seeds: some time with faults, then everything is healed and the cluster must make progress, then all points are read and
- * what clients saw is checked. Keeps nothing between runs.
+ * Runs deterministic cluster simulations. A run injects faults for a fixed period, heals the cluster and requires it
+ * to make progress, then reads all points and checks the client history for linearizability. No state is kept between
+ * runs.
  */
 public final class Simulation {
     private static final long MS = 1_000_000;
 
-    /** Virtual time in which a healed cluster must elect a leader, catch up and answer. */
+    /** Virtual time within which a healed cluster must elect leaders, catch up and respond. */
     private static final long PROGRESS_NS = 6_000 * MS;
 
     private static final int MAX_CONFIGURATIONS = 200_000;
@@ -40,19 +41,17 @@ public final class Simulation {
 
     private static final long PLACEMENT_NS = 60_000 * MS;
 
-    /** A few groups move at a time, one replica of each after the other: each more group takes its turn. */
+    /** Extra time allowed per group, because only a few groups move concurrently, one replica at a time. */
     private static final long PLACEMENT_OF_A_GROUP_NS = 2_000 * MS;
 
     private final SimulationConfig config;
 
-    /**
-     * @param config of all runs
-     */
+    /** Creates a simulation that uses {@code config} for every run. */
     public Simulation(SimulationConfig config) {
         this.config = config;
     }
 
-    /** Draws the faults of a seed. */
+    /** Generates the fault script for a seed. */
     public FaultScript scriptOf(long seed) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + SCRIPT_STREAM);
         FaultScript drawn =
@@ -64,7 +63,10 @@ public final class Simulation {
         return config.moves() == 0 ? placed : withMoves(seed, placed);
     }
 
-    /** The product changes the members itself, and needs the nodes that it places replicas on to come back. */
+    /**
+     * Adds placement operations. Removes membership faults and bit flips, because automatic placement manages
+     * membership itself and needs its target nodes to restart.
+     */
     private FaultScript withPlacement(long seed, FaultScript drawn) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + PLACEMENT_STREAM);
         List<TimedFault> faults =
@@ -87,7 +89,7 @@ public final class Simulation {
         return new FaultScript(faults);
     }
 
-    /** Returns a script for each numbered step, phase and victim; see {@link StepScripts}. */
+    /** Returns one script per combination of step, phase and victim; see {@link StepScripts}. */
     public List<FaultScript> scriptsOfSteps() {
         return new StepScripts(
                         placementScale(), SimClient.shardsOfKeys(config.shards()), config.moves(), MoveStep.count())
@@ -106,30 +108,31 @@ public final class Simulation {
                 config.faultsMs());
     }
 
-    /** Runs a seed with its own faults. */
+    /** Runs a seed with its generated fault script. */
     public RunResult run(long seed) {
         return run(seed, scriptOf(seed), false);
     }
 
     /**
-     * Runs a seed with given faults.
+     * Runs a seed with the given fault script.
      *
-     * @param isTraced whether the result tells what happened last
+     * @param isTraced whether the result includes the most recent events
      */
     public RunResult run(long seed, FaultScript script, boolean isTraced) {
         return run(seed, script, isTraced, cluster -> cluster.runUntil(config.faultsMs() * MS));
     }
 
-    /** Returns how many power cuts a {@link #walk} has. */
+    /** Returns the number of crash points that {@link #walk} covers. */
     public static int cutsOfWalk() {
         return StepWalk.cuts().size();
     }
 
     /**
-     * Runs a seed in which each victim loses its power at each step of both kinds of move. It fails if one of them does not.
+     * Runs a seed that cuts power to each victim at each step of a shard migration and a replica move. The run fails
+     * if any crash point is not reached.
      *
-     * @param isTraced whether the result tells what happened last
-     * @param progress hears of each cut when the cluster is over it
+     * @param isTraced whether the result includes the most recent events
+     * @param progress called after the cluster recovers from each crash
      */
     public RunResult walk(long seed, boolean isTraced, Consumer<Fault> progress) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + WALK_STREAM);
@@ -155,24 +158,24 @@ public final class Simulation {
         if (config.placement().isOn()) {
             await(
                     cluster,
-                    "every replica to stand where it should",
+                    "replica placement to settle",
                     PLACEMENT_NS + config.groups() * PLACEMENT_OF_A_GROUP_NS,
                     () -> cluster.placement().isAtRest());
         } else if (config.moves() > 0) {
-            // A destination's leader reads the rows from its own replica of the source.
+            // The destination leader copies rows from its local replica of the source group.
             await(cluster, "every node to be a voter of every group", cluster::restoreMembers);
         }
         if (config.moves() > 0 || config.placement().isOn()) {
-            await(cluster, "every hand-off to end", () -> cluster.moves().isAtRest() && cluster.isConverged());
+            await(cluster, "all migrations to finish", () -> cluster.moves().isAtRest() && cluster.isConverged());
         }
         await(
                 cluster,
-                "requests in flight to end",
+                "in-flight requests to complete",
                 () -> cluster.clients().stream().allMatch(c -> c.inFlight() == 0));
         cluster.clients().forEach(client -> client.finish(SimClient.Goal.WRITE));
         await(
                 cluster,
-                "a write of each client",
+                "a write from each client",
                 () -> cluster.clients().stream().allMatch(SimClient::isGoalMet));
         await(cluster, "all members to catch up", cluster::isConverged);
         if (config.moves() > 0 || config.placement().isOn()) {
@@ -181,7 +184,7 @@ public final class Simulation {
         cluster.clients().getFirst().finish(SimClient.Goal.READ);
         await(
                 cluster,
-                "a read of everything",
+                "a read of all points",
                 () -> cluster.clients().getFirst().isGoalMet());
         checkHistory(cluster);
     }
@@ -196,8 +199,7 @@ public final class Simulation {
             if (cluster.nowNs() > deadlineNs) {
                 throw new Violation(
                         Violation.Rule.LIVENESS,
-                        "waited " + patienceNs / MS + " ms in vain for " + what + " after everything was healed"
-                                + cluster.unrest());
+                        "timed out after " + patienceNs / MS + " ms waiting for " + what + " in the healed cluster" + cluster.unrest());
             }
             cluster.step();
         }
@@ -206,17 +208,17 @@ public final class Simulation {
     private static void checkHistory(SimCluster cluster) {
         CheckReport report = new LinearizabilityChecker(MAX_CONFIGURATIONS)
                 .check(cluster.history().history(History.Positions.EXACT));
-        // A search that met its limit is a failure too: nothing was shown.
+        // An undecided result also fails the run, because linearizability was not established.
         if (!report.isLinearizable()) {
             throw new Violation(Violation.Rule.LINEARIZABILITY, report.toString());
         }
     }
 
     /**
-     * Leaves out of a failing run's script what the failure does not need, and runs what is left with a trace.
+     * Removes the faults that are not needed to reproduce a failure, then reruns the reduced script with tracing.
      *
-     * @param maxRuns runs that may be spent
-     * @return a run that breaks the same rule
+     * @param maxRuns maximum number of trial runs
+     * @return a run that violates the same invariant
      */
     public RunResult minimize(RunResult failed, int maxRuns) {
         Violation violation = failed.violation();

@@ -4,16 +4,16 @@ import io.grape.simulation.node.Defect;
 import io.grape.simulation.node.PlacementConfig;
 
 /**
- * What a run is made of, besides its seed.
+ * The parameters of a simulation run, apart from its seed.
  *
- * @param nodes     that form the cluster
- * @param groups    data groups, beside group 0
- * @param shards    that the points are divided into; a power of two
- * @param moves     hand-offs of shards that are asked for
- * @param clients   that write and read
- * @param faultsMs  milliseconds in which faults happen
- * @param defect    built into every node
- * @param placement nodes that come and go
+ * @param nodes number of initial cluster members
+ * @param groups number of data groups, excluding the metadata group
+ * @param shards number of shards, a power of two
+ * @param moves number of shard migrations to request
+ * @param clients number of clients
+ * @param faultsMs duration of the fault injection phase
+ * @param defect deliberate defect to enable in every node
+ * @param placement node joins, removals and replica placement
  */
 public record SimulationConfig(
         int nodes,
@@ -24,67 +24,67 @@ public record SimulationConfig(
         int faultsMs,
         Defect defect,
         PlacementConfig placement) {
-    /** Shards of a run that was not told otherwise. */
+    /** Default number of shards. */
     public static final int DEFAULT_SHARDS = 64;
 
     private static final int MOST_NODES = 9;
 
-    /** Checks the values. */
+    /** Validates the parameters. */
     public SimulationConfig {
         if (nodes < 2 || nodes > MOST_NODES || groups < 1 || groups > 1024) {
-            throw new IllegalArgumentException("2 to 9 nodes, 1 to 1024 groups");
+            throw new IllegalArgumentException("nodes must be 2 to 9 and groups 1 to 1024: nodes=" + nodes + " groups=" + groups);
         }
         if (clients < 1 || clients > 16 || faultsMs < 1) {
-            throw new IllegalArgumentException("1 to 16 clients, some time for faults");
+            throw new IllegalArgumentException("clients must be 1 to 16 and the fault duration positive: clients=" + clients + " durationMs=" + faultsMs);
         }
         if (Integer.bitCount(shards) != 1 || shards < 1 || shards > 16_384) {
-            throw new IllegalArgumentException("the number of shards is a power of two up to 16384");
+            throw new IllegalArgumentException("shard count must be a power of two up to 16384: " + shards);
         }
         if (moves < 0 || (moves > 0 && groups < 2)) {
-            throw new IllegalArgumentException("shards can move where there are two groups");
+            throw new IllegalArgumentException("migration count must not be negative, and migrations require at least 2 groups: migrations=" + moves + " groups=" + groups);
         }
         if (nodes + placement.joins() > MOST_NODES || placement.leaves() >= nodes) {
-            throw new IllegalArgumentException("9 nodes at most with those that join; one of the first stays");
+            throw new IllegalArgumentException("nodes plus joins must not exceed 9, and one initial member must remain: nodes=" + nodes + " joins=" + placement.joins() + " leaves=" + placement.leaves());
         }
     }
 
-    /** Returns the defaults for a number of nodes: one data group, three clients, three seconds, no moves. */
+    /** Returns the default configuration: one data group, three clients, three seconds of faults and no migrations. */
     public static SimulationConfig of(int nodes) {
         return new SimulationConfig(nodes, 1, DEFAULT_SHARDS, 0, 3, 3_000, Defect.NONE, PlacementConfig.FIXED);
     }
 
-    /** Returns the nodes that there are at any time, those that join among them. */
+    /** Returns the total number of nodes, including those that join later. */
     public int allNodes() {
         return nodes + placement.joins();
     }
 
-    /** Returns the most data groups: where each node has one, those that join get theirs. */
+    /** Returns the maximum number of data groups. With one group per node, each joining node adds a group. */
     public int groupCapacity() {
         boolean grows = placement.isOn() && groups == nodes;
         return grows ? groups + placement.joins() : groups;
     }
 
-    /** Returns a copy with a defect. */
+    /** Returns a copy with the given defect. */
     public SimulationConfig with(Defect newDefect) {
         return new SimulationConfig(nodes, groups, shards, moves, clients, faultsMs, newDefect, placement);
     }
 
-    /** Returns a copy with nodes that come and go. */
+    /** Returns a copy with the given placement configuration. */
     public SimulationConfig with(PlacementConfig newPlacement) {
         return new SimulationConfig(nodes, groups, shards, moves, clients, faultsMs, defect, newPlacement);
     }
 
-    /** Returns a copy with so many data groups. */
+    /** Returns a copy with the given number of data groups. */
     public SimulationConfig withGroups(int count) {
         return new SimulationConfig(nodes, count, shards, moves, clients, faultsMs, defect, placement);
     }
 
-    /** Returns a copy with so many shards, of which some are asked to move. */
+    /** Returns a copy with the given numbers of migrations and shards. */
     public SimulationConfig withMoves(int count, int ofShards) {
         return new SimulationConfig(nodes, groups, ofShards, count, clients, faultsMs, defect, placement);
     }
 
-    /** Returns a copy with another time for faults. */
+    /** Returns a copy with the given fault injection duration. */
     public SimulationConfig withFaultsMs(int ms) {
         return new SimulationConfig(nodes, groups, shards, moves, clients, ms, defect, placement);
     }

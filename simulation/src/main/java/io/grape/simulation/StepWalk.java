@@ -21,11 +21,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Cuts the power of each victim at each step of a hand-off and of a replica move, one cut after the other in the life of one cluster.
+ * Cuts power to each victim at each step of a shard migration and a replica move, sequentially within one run.
  *
- * <p>A script goes by the time, and its step may not come. A walk goes by what happens: it moves the shards and groups that clients use until
- * the step has come and a process has died of it, and goes on once that runs again and a write was acknowledged. If either does not happen, the
- * run fails. Nodes join after a quarter of the cuts and leave after half of them; the order of the cuts is drawn from the seed.
+ * <p>A fault script is time-driven and may never reach its step. This sweep is event-driven: it keeps moving the
+ * shards and replicas that clients use until the step occurs and crashes a process, then waits for the restart and an
+ * acknowledged write. The run fails if either wait times out.
+ *
+ * <p>Nodes join after a quarter of the crash points and leave after half. The seed determines the order of the crash
+ * points.
  */
 final class StepWalk {
     private static final long MS = 1_000_000;
@@ -36,7 +39,7 @@ final class StepWalk {
     private static final int APPLIED = 1;
     private static final int POWER = 1;
 
-    /** The other stages belong to a node that comes or goes, and come once. */
+    /** Stages of a replica move. The remaining stages occur only once, when a node joins or leaves. */
     private static final Set<ReplicaStage> OF_A_MOVE = EnumSet.range(ReplicaStage.WANT, ReplicaStage.REPORT);
 
     private static final Set<MoveStep> OF_AN_ABORT = EnumSet.range(MoveStep.ABORT, MoveStep.CLEAN_DESTINATION);
@@ -53,7 +56,7 @@ final class StepWalk {
         this.shards = SimClient.shardsOfKeys(config.shards());
     }
 
-    /** Returns each step with each of its phases and each victim. */
+    /** Returns a fault for every combination of step, phase and victim. */
     static List<Fault> cuts() {
         List<Fault> cuts = new ArrayList<>();
         for (int phase = WRITTEN; phase <= APPLIED; phase++) {
@@ -73,15 +76,15 @@ final class StepWalk {
     }
 
     /**
-     * Walks.
+     * Runs the sweep.
      *
-     * @param progress hears of each cut when the cluster is over it
-     * @throws Violation if a rule is broken, a step does not come, or the cluster does not get over a cut
+     * @param progress called after the cluster recovers from each crash
+     * @throws Violation if an invariant is violated, a step is not reached, or the cluster does not recover
      */
     void run(Consumer<Fault> progress) {
         List<Fault> cuts = cuts();
         Collections.shuffle(cuts, random);
-        awaitWrite("the start");
+        awaitWrite("startup");
         for (int done = 0; done < cuts.size(); done++) {
             if (done == cuts.size() / 4) {
                 join();
@@ -113,7 +116,10 @@ final class StepWalk {
         cluster.moves().disarm();
     }
 
-    /** A cut that met its step and no victim, such as the leader of a group that has none just then, waits for the next time. */
+    /**
+     * Arms the fault and starts a move that can trigger it. A fault that found no victim, for example because the
+     * group had no leader, is armed again.
+     */
     private void provoke(Fault cut) {
         if (!cluster.moves().isArmed(cut) && !cluster.placement().isArmed(cut)) {
             cluster.act(cut);
@@ -137,14 +143,14 @@ final class StepWalk {
         if (isToAbort && !cluster.moves().isArmed(giveUp)) {
             cluster.act(giveUp);
         }
-        // Half of the shards stay where they are, so that clients get on.
+        // Migrate at most half of the shards at once, so that clients keep making progress.
         if (shards.stream().filter(cluster.moves()::isMoving).count() * 2 < shards.size()) {
             cluster.act(new Fault.Move(shard, table.groupOf(random.nextInt(table.shardCount()))));
         }
     }
 
     private void awaitWrite(String after) {
-        await("every node to run after " + after, cluster::areAllUp, () -> {});
+        await("all nodes to be running after " + after, cluster::areAllUp, () -> {});
         long before = cluster.checker().acknowledged();
         await("a write after " + after, () -> cluster.checker().acknowledged() > before, () -> {});
     }
@@ -155,7 +161,7 @@ final class StepWalk {
             if (cluster.nowNs() > deadlineNs) {
                 throw new Violation(
                         Violation.Rule.LIVENESS,
-                        "waited " + PATIENCE_NS / MS + " ms in vain for " + what + cluster.unrest());
+                        "timed out after " + PATIENCE_NS / MS + " ms waiting for " + what + cluster.unrest());
             }
             meanwhile.run();
             cluster.runUntil(cluster.nowNs() + ASK_NS);

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
-/** The last things that happened, as lines. Off by default: it costs more than the run. */
+/**
+ * A bounded text log of the most recent events. Disabled by default, because formatting costs more than the run
+ * itself.
+ */
 final class Trace {
     private static final int LINES = 400;
     private static final long MS = 1_000_000;
@@ -39,15 +42,14 @@ final class Trace {
         return List.copyOf(lines);
     }
 
-    /** Notes each of a node's groups in which it has another role or term than the last time, if lines are kept. */
+    /** Adds a line for each group in which the node's role or term has changed since the last call. */
     void addRoles(SimNode node, int groups) {
         for (int groupId = 0; isOn && groupId < groups; groupId++) {
             RaftGroup raft = node.raft(groupId);
             String role =
                     "node " + node.nodeId() + " is " + raft.role() + " of group " + groupId + " in term " + raft.term();
             if (!role.equals(lastRoles.put(node.nodeId() * groups + groupId, role))) {
-                add(() -> role + ", log to " + raft.lastIndex() + ", commit " + raft.commitIndex() + ": "
-                        + raft.roleReason());
+                add(() -> role + ", last index " + raft.lastIndex() + ", commit index " + raft.commitIndex() + ": " + raft.roleReason());
             }
         }
     }

@@ -1,8 +1,8 @@
 /**
- * The whole cluster under one seed: nodes on a virtual network, virtual disks and a virtual clock.
+ * Deterministic simulation of a whole cluster on a virtual network, virtual disks and a virtual clock.
  *
- * <p>Everything runs on the caller's thread; nothing here reads the machine's clock, its files or its network. The same
- * seed gives the same history, byte for byte.
+ * <p>Everything runs on the calling thread and never uses the host's clock, files or network, so a seed always
+ * reproduces the same history. Start reading at {@link io.grape.simulation.Simulation}.
  */
 @NullMarked
 package io.grape.simulation;

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes that are built wrong are found out: the checks can fail. */
+/** Verifies that the checkers detect deliberately injected defects. */
 @Tag("slow")
 class DefectsScenario {
-    @ParameterizedTest(name = "{0} breaks {1}")
+    @ParameterizedTest(name = "{0} violates {1}")
     @CsvSource({
-        "FORCE_REPORTED_EARLY, COMMITTED_IS_DURABLE",
-        "DISK_FORGETS_FORCES, FORCED_IS_KEPT",
+        "SYNC_REPORTED_EARLY, COMMITTED_IS_DURABLE",
+        "DISK_IGNORES_SYNC, SYNCED_IS_DURABLE",
         "NO_DEDUPLICATION, EXACTLY_ONCE",
         "REPLY_BEFORE_COMMIT, ACKNOWLEDGED_IS_COMMITTED",
         "STALE_READS, LINEARIZABILITY",
@@ -30,7 +30,7 @@ class DefectsScenario {
                 found = result;
             }
         }
-        assertThat(found).as("a seed that shows %s", defect).isNotNull();
+        assertThat(found).as("a seed that exposes %s", defect).isNotNull();
         RunResult smallest = simulation.minimize(found, 40);
         assertThat(smallest.violation()).isNotNull();
         assertThat(smallest.violation().rule()).isEqualTo(rule);

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each of the seven guards is taken out of whole nodes, the fourth from both sides, and harm is found; the same schedules do none
- * where all guards are in place.
+ * Disables each of the seven migration guards (guard 4 in both directions) and expects a violation. The same
+ * schedules must pass with all guards enabled.
  */
 @Tag("slow")
 class HandoffGuardsScenario {
@@ -35,9 +35,9 @@ class HandoffGuardsScenario {
         "UNSEALS_BY_TIMER, NONE, ONE_OWNER",
         "READY_TOO_EARLY, NONE, ONE_OWNER",
         "OWNS_BEFORE_COMMIT, NONE, ONE_OWNER",
-        "ABORT_UNDOES_COMMIT, NONE, HANDOFF",
-        "COMMIT_UNDOES_ABORT, NONE, HANDOFF",
-        "CHUNKS_WITH_GAPS, LOST_CHUNKS, HANDOFF",
+        "ABORT_UNDOES_COMMIT, NONE, MIGRATION_SAFETY",
+        "COMMIT_UNDOES_ABORT, NONE, MIGRATION_SAFETY",
+        "CHUNKS_WITH_GAPS, LOST_CHUNKS, MIGRATION_SAFETY",
         "FORGETS_CLOSED_MIGRATIONS, NONE, ONE_OWNER",
         "OPENS_TOO_EARLY, NONE, ONE_OWNER"
     })
@@ -48,7 +48,7 @@ class HandoffGuardsScenario {
             seed++;
             found = run(without, seed).violation();
         }
-        assertThat(found).as("what breaks with %s", without).isNotNull();
+        assertThat(found).as("violation caused by %s", without).isNotNull();
         assertThat(found.rule()).as(found.getMessage()).isEqualTo(rule);
         RunResult guarded = run(with, seed);
         assertThat(guarded.violation()).as("seed %d with all guards", seed).isNull();
@@ -68,11 +68,11 @@ class HandoffGuardsScenario {
         return new Simulation(CONFIG.with(defect)).run(seed, script(seed), false);
     }
 
-    /** Shards go there and back, are given up in the most tempting moments, and commands of the past come again. */
+    /** Migrates shards back and forth, races aborts against commits, and replays old commands. */
     private static FaultScript script(long seed) {
         List<TimedFault> faults = new ArrayList<>();
         List<Integer> shards = SimClient.shardsOfKeys(SHARDS);
-        // An abort right behind a commit, or right before one.
+        // Abort immediately after or immediately before the commit.
         MoveStep tempting = seed % 2 == 0 ? MoveStep.COMMIT : MoveStep.VERIFY;
         for (int i = 0; i < MOVES; i++) {
             int atMs = 400 + 300 * i;

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Shards move while clients write, compare and set, delete, get and search, under seeded faults of every kind: {@code
- * -Dgrape.simulation.seeds=N} runs more seeds.
+ * Migrates shards under all kinds of seeded faults while clients upsert, compare-and-set, delete, get and search. Set
+ * {@code -Dgrape.simulation.seeds=N} to run more seeds.
  */
 class HandoffScenario {
     private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 0);
 
-    @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, {3} hand-offs, {4} seeds")
+    @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, {3} migrations, {4} seeds")
     @CsvSource({"3, 2, 4, 6, 25", "3, 3, 64, 6, 15", "5, 5, 1024, 8, 6"})
     @Tag("slow")
     void everyRuleHoldsWhileShardsMove(int nodes, int groups, int shards, int moves, int seeds) {
@@ -37,25 +37,22 @@ class HandoffScenario {
                     .isNull();
             total = total.plus(result.counts());
         }
-        assertThat(total.moved()).as("shards move").isGreaterThan(seeds);
-        assertThat(total.aborted()).as("hand-offs are given up").isPositive();
-        assertThat(total.struck()).as("faults meet steps").isPositive();
-        assertThat(total.acknowledged()).as("writes go through").isGreaterThan(seeds * 30L);
+        assertThat(total.moved()).as("committed migrations").isGreaterThan(seeds);
+        assertThat(total.aborted()).as("aborted migrations").isPositive();
+        assertThat(total.struck()).as("step-triggered faults").isPositive();
+        assertThat(total.acknowledged()).as("acknowledged writes").isGreaterThan(seeds * 30L);
     }
 
-    /**
-     * Each broke a rule once: a hash of the group's shards that depended on when a snapshot was taken (seed 24 above), and a node that
-     * took the half of a write that a power cut had left for damage.
-     */
+    /** Regression test: recovery reported a write torn by power loss as corruption. */
     @Test
     void aPowerCutThatKeepsTheSecondOfTwoFramesIsNoDamage() {
-        FaultScript script = FaultScript.parse("0 AtStep 7 0 1 2 1 60\n400 Move 3 1");
+        FaultScript script = FaultScript.parse("0 AtStep 7 0 1 2 1 60\n400 Migrate 3 1");
         SimulationConfig config =
                 SimulationConfig.of(3).withGroups(3).withMoves(1, 4).withFaultsMs(1_100);
         assertThat(new Simulation(config).run(702, script, false).violation()).isNull();
     }
 
-    /** The shard came to a group that had not heard of the collection yet, which let its rows fall. */
+    /** Regression test: a destination group dropped the rows of a collection that was not yet in its catalog. */
     @Test
     void aShardWaitsForItsCollectionsBeforeItIsOwned() {
         SimulationConfig config = SimulationConfig.of(3).withGroups(3).withMoves(10, 4);
@@ -73,7 +70,10 @@ class HandoffScenario {
         }
     }
 
-    /** Three voters first; two more learn and vote; one of the first leaves; and shards go round all the time. */
+    /**
+     * Starts with three voters, adds and promotes two learners, then removes an initial voter. Shards migrate
+     * throughout.
+     */
     private static FaultScript joiningAndLeaving(int shards, int groups, long seed) {
         List<TimedFault> faults = new ArrayList<>();
         int three = 0b00111;
@@ -91,7 +91,7 @@ class HandoffScenario {
         return new FaultScript(faults);
     }
 
-    /** Takes a while: {@code -Dgrape.simulation.groups=64} or 1024. */
+    /** Slow. Enable with {@code -Dgrape.simulation.groups=64} or 1024. */
     @Test
     @EnabledIfSystemProperty(named = "grape.simulation.groups", matches = "\\d+")
     void everyRuleHoldsWithSoManyGroups() {

@@ -17,8 +17,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * At every numbered step of a hand-off, as soon as it stands in a log and as soon as a replica has applied it, the power of each
- * who takes part is cut: the leaders of source, destination and group 0, whoever proposed the step, and all nodes at once.
+ * Cuts power at every step of a shard migration, both when the step is first appended and when it is first applied.
+ * The victims are the source, destination and metadata leaders, the node on which the step was first observed, and
+ * all nodes at once.
  */
 @Tag("slow")
 class HandoffStepsScenario {
@@ -50,7 +51,7 @@ class HandoffStepsScenario {
     }
 
     static Stream<Arguments> stepsBack() {
-        // A destination that never heard of it is told as well, so that it cannot begin late.
+        // Cleanup also goes to a destination that never started the import, so that it cannot start late.
         List<MoveStep> lastDone = List.of(MoveStep.START, MoveStep.COPY, MoveStep.SEAL, MoveStep.VERIFY);
         return BACK.stream()
                 .flatMap(step -> Stream.of(0, 1)
@@ -64,14 +65,14 @@ class HandoffStepsScenario {
             long seed = 100L * step.number() + 10L * applied + victim;
             RunResult result = run(seed, List.of(crash(step, applied, victim)));
             assertThat(result.counts().struck())
-                    .as("seed %d comes to %s", seed, step)
+                    .as("seed %d reaches %s", seed, step)
                     .isEqualTo(1);
             boolean mayBeLost = step == MoveStep.START && applied == 0;
             assertThat(result.counts().moved()).as("seed %d", seed).isBetween(mayBeLost ? 0L : 1L, 1L);
         }
     }
 
-    @ParameterizedTest(name = "{0}, applied={1}, given up at {2}")
+    @ParameterizedTest(name = "{0}, applied={1}, aborted at {2}")
     @MethodSource("stepsBack")
     void aPowerCutOnTheWayBackLeavesNothingBehind(MoveStep step, int applied, MoveStep after) {
         for (int victim = AtStep.SOURCE_LEADER; victim <= AtStep.EVERYONE; victim++) {
@@ -79,7 +80,7 @@ class HandoffStepsScenario {
             Fault giveUp = new AtStep(after.number(), 1, AtStep.GIVE_UP, 0, 0, 0);
             RunResult result = run(seed, List.of(giveUp, crash(step, applied, victim)));
             assertThat(result.counts().struck())
-                    .as("seed %d comes to %s", seed, step)
+                    .as("seed %d reaches %s", seed, step)
                     .isPositive();
             assertThat(result.counts().moved() + result.counts().aborted())
                     .as("seed %d", seed)

@@ -20,17 +20,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What whole nodes do to a data group, with pipeline, journal and clients, is a behaviour of the specification in
- * {@code raft/src/spec}, and falsified copies are not: what TLC says of the first events of seeds.
+ * Uses TLC to validate traces of complete nodes, including pipeline, journal and clients, against the TLA+
+ * specification in {@code raft/src/spec}. A prefix of a data group's trace must be accepted, and mutated copies must
+ * be rejected.
  *
- * <p>{@code -Dgrape.raft.traceSeeds=n} looks at more seeds of each kind.
+ * <p>Set {@code -Dgrape.raft.traceSeeds=n} to check more seeds per case.
  */
 @Tag("slow")
 class NodeTraceScenario {
     private static final int MOST_EVENTS = 350;
     private static final int DATA_GROUP = 1;
 
-    /** Short, so that much goes wrong within so few events. */
+    /** Kept short so that many faults fall within the traced prefix. */
     private static final int FAULTS_MS = 1_000;
 
     private static final int SEEDS = Integer.getInteger("grape.raft.traceSeeds", 1);
@@ -49,14 +50,14 @@ class NodeTraceScenario {
                 .filter(trace -> trace.contents().keySet().containsAll(wanted))
                 .limit(SEEDS)
                 .toList();
-        assertThat(traces).as("seeds that show %s", wanted).hasSize(SEEDS);
+        assertThat(traces).as("seeds whose traces contain %s", wanted).hasSize(SEEDS);
         TraceCheck check = new TraceCheck(temporary);
         for (TraceModule trace : traces) {
             check.assertIsBehaviour(trace);
         }
     }
 
-    /** The run ends where a check of the simulator notices too. */
+    /** The trace ends when the simulator's own checker detects the defect. */
     @Test
     void aNodeThatTakesWhatIsWrittenForDurableIsNoBehaviourOfTheSpecification() throws IOException {
         TraceModule trace = run(SimulationConfig.of(3).with(Defect.FORCE_REPORTED_EARLY), 1);
@@ -64,7 +65,7 @@ class NodeTraceScenario {
     }
 
     private static TraceModule run(SimulationConfig config, long seed) {
-        // A damaged disk is repaired with a snapshot.
+        // Repairing corruption requires a snapshot, which the specification does not model.
         FaultScript script = new Simulation(config).scriptOf(seed).without(fault -> fault instanceof Fault.FlipBit);
         SpecificationTracer tracer = new SpecificationTracer(DATA_GROUP);
         SimCluster cluster = new SimCluster(config, seed, script, false, tracer);

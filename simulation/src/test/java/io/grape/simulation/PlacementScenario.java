@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Nodes join and leave and replicas move, by the product's own placement, while shards move and clients write and search, under seeded
- * faults of every kind and power cuts at the steps: {@code -Dgrape.simulation.seeds=N} runs more seeds.
+ * Adds and removes nodes using the production placement logic while shards migrate and clients write and search,
+ * under seeded faults and step-triggered crashes. Set {@code -Dgrape.simulation.seeds=N} to run more seeds.
  */
 class PlacementScenario {
     private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 0);
@@ -33,13 +33,13 @@ class PlacementScenario {
                     .isNull();
             total = total.plus(result.counts());
         }
-        assertThat(total.relocated()).as("replicas move").isGreaterThan(seeds * 3L);
-        assertThat(total.moved()).as("shards move").isGreaterThan(seeds);
-        assertThat(total.struck()).as("faults meet steps").isPositive();
-        assertThat(total.acknowledged()).as("writes go through").isGreaterThan(seeds * 30L);
+        assertThat(total.relocated()).as("replica moves").isGreaterThan(seeds * 3L);
+        assertThat(total.moved()).as("committed migrations").isGreaterThan(seeds);
+        assertThat(total.struck()).as("step-triggered faults").isPositive();
+        assertThat(total.acknowledged()).as("acknowledged writes").isGreaterThan(seeds * 30L);
     }
 
-    /** Takes a while: {@code -Dgrape.simulation.groups=64} or 1024. */
+    /** Slow. Enable with {@code -Dgrape.simulation.groups=64} or 1024. */
     @Test
     @EnabledIfSystemProperty(named = "grape.simulation.groups", matches = "\\d+")
     void everyRuleHoldsWithSoManyGroups() {

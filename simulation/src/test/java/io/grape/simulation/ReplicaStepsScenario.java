@@ -20,10 +20,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * At every numbered step of a replica move, and of a group that comes or goes with its node, as soon as it stands in a log and as
- * soon as a replica has applied it, the power of each who takes part is cut: the group's leader, the node that leaves, the node that comes,
- * the leader of group 0, whoever saw the step first, and all nodes at once. {@code -Dgrape.simulation.steps=all} tries every
- * victim at every step; else they take turns.
+ * Cuts power at every step of a replica move and of group creation and retirement, both when the step is first
+ * appended and when it is first applied. The victims are the group leader, the source and target nodes, the metadata
+ * leader, the node on which the step was first observed, and all nodes at once.
+ *
+ * <p>By default each step tests half of the victims. Set {@code -Dgrape.simulation.steps=all} to test all of them.
  */
 @Tag("slow")
 class ReplicaStepsScenario {
@@ -52,7 +53,7 @@ class ReplicaStepsScenario {
         return all.filter(victim -> IS_WHOLE || victim % 2 == turn % 2).boxed().toList();
     }
 
-    /** Four nodes, three replicas each: the leader's own replica goes to the node that has none. */
+    /** With four nodes and three replicas per group, moves the leader's replica to the spare node. */
     @ParameterizedTest(name = "{0}, applied={1}")
     @MethodSource("stepsOfAMove")
     void aPowerCutAtAnyStepLosesNothingAndTheReplicaArrives(ReplicaStage stage, int applied) {
@@ -68,13 +69,16 @@ class ReplicaStepsScenario {
                     new TimedFault(1_200, new MoveReplica(1, MoveReplica.LEADER, MoveReplica.ANYBODY))));
             RunResult result = run(config, seed, script);
             assertThat(result.counts().struck())
-                    .as("seed %d comes to %s", seed, stage)
+                    .as("seed %d reaches %s", seed, stage)
                     .isEqualTo(1);
             assertThat(result.counts().relocated()).as("seed %d", seed).isGreaterThan(2);
         }
     }
 
-    /** Two nodes and two groups; a third node joins and is given a group; then one of the first two leaves, and its group with it. */
+    /**
+     * Starts with two nodes and two groups. A third node joins and gets a new group; then an initial member leaves
+     * and its group is retired.
+     */
     @ParameterizedTest(name = "{0}, applied={1}")
     @MethodSource("stepsOfAGroup")
     void aPowerCutWhileAGroupComesOrGoesLosesNothing(ReplicaStage stage, int applied) {
@@ -90,12 +94,12 @@ class ReplicaStepsScenario {
                     new TimedFault(400, new Fault.Join(2)),
                     new TimedFault(1_000, new Fault.Leave(1))));
             RunResult result = run(config, seed, script);
-            // What happens after the faults have ended is not struck.
+            // The fault does not trigger if the stage is reached after the cluster is healed.
             assertThat(result.counts().struck())
-                    .as("seed %d comes to %s", seed, stage)
+                    .as("seed %d reaches %s", seed, stage)
                     .isLessThanOrEqualTo(1);
             assertThat(result.counts().moved())
-                    .as("shards of the group that goes")
+                    .as("shards migrated from the retired group")
                     .isPositive();
         }
     }
@@ -104,7 +108,7 @@ class ReplicaStepsScenario {
         return steps(EnumSet.of(ReplicaStage.LEARN, ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.FOUND));
     }
 
-    /** A fourth node joins and is told to go while it is still coming, and dies for a while on top of that. */
+    /** A fourth node is removed while it is still joining, and also crashes in the process. */
     @ParameterizedTest(name = "{0}, applied={1}")
     @MethodSource("stepsOfAGuest")
     void aNodeThatIsToldToGoWhileItComesLeaves(ReplicaStage stage, int applied) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeded schedules of whole clusters: {@code -Dgrape.simulation.seeds=N} runs more of them. */
+/** Runs whole clusters under seeded fault schedules. Set {@code -Dgrape.simulation.seeds=N} to run more seeds. */
 class SimulationScenario {
     private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 0);
 
@@ -26,13 +26,15 @@ class SimulationScenario {
                     .isNull();
             total = total.plus(result.counts());
         }
-        assertThat(total.acknowledged()).as("writes go through").isGreaterThan(seeds * 50L);
-        assertThat(total.elections()).as("leaders change").isGreaterThan(seeds);
-        assertThat(total.installedSnapshots()).as("snapshots reach followers").isPositive();
-        assertThat(total.starts()).as("nodes come back").isGreaterThan(seeds * nodes);
+        assertThat(total.acknowledged()).as("acknowledged writes").isGreaterThan(seeds * 50L);
+        assertThat(total.elections()).as("elections").isGreaterThan(seeds);
+        assertThat(total.installedSnapshots()).as("installed snapshots").isPositive();
+        assertThat(total.starts()).as("node starts").isGreaterThan(seeds * nodes);
     }
 
-    /** Each broke a rule once: a full disk that was never tried again, bytes that no force covered, two checkers with a gap. */
+    /**
+     * These seeds exposed bugs: no retry after a full disk, bytes not covered by any sync, and gaps in two checkers.
+     */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1060, 1158, 1197, 1873, 3151, 3219, 3521, 5505})
     void everyRuleHoldsUnderSeedsThatFailedOnce(long seed) {
@@ -61,7 +63,7 @@ class SimulationScenario {
             RunResult result = simulation.run(seed, FaultScript.EMPTY, false);
             assertThat(result.violation()).isNull();
             assertThat(result.counts().elections())
-                    .as("one of group 0 and one of group 1, seed %d", seed)
+                    .as("one election each in groups 0 and 1, seed %d", seed)
                     .isEqualTo(2);
             assertThat(result.counts().starts()).isEqualTo(3);
         }

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Records what the replicas of one group and their disks do, up to the first compaction: the specification has none. */
+/**
+ * Records the Raft and disk events of one group until the first log compaction, which the specification does not
+ * model.
+ */
 final class SpecificationTracer implements ReplicaTracer {
     private final int groupId;
     private final TraceRecorder recorder = new TraceRecorder();
@@ -20,7 +23,7 @@ final class SpecificationTracer implements ReplicaTracer {
         this.groupId = groupId;
     }
 
-    /** Whether nothing more will be recorded. */
+    /** Returns whether recording has stopped. */
     boolean isOver() {
         return isOver;
     }
@@ -34,7 +37,7 @@ final class SpecificationTracer implements ReplicaTracer {
         return recorder.finish();
     }
 
-    /** A replica was asked to leave entries out. */
+    /** Stops recording. Called when a replica compacts its log. */
     void end() {
         isOver = true;
     }

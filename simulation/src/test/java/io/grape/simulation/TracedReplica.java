@@ -12,11 +12,11 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * Passes on what a replica's core tells, and adds what the journal does: which of the operations that the core staged a force
- * covered when the pipeline heard of it, and which a crash kept. The journal writes and keeps whole batches.
+ * Forwards a replica's Raft trace and adds journal events: which staged operations each sync covered when the
+ * pipeline observed it, and which survived a crash. The journal writes and recovers whole batches only.
  */
 final class TracedReplica implements RaftTrace {
-    /** What a log amounts to after some operations. */
+    /** The hard state and entry terms of a log after a sequence of operations. */
     private record Image(long term, int votedFor, long commitIndex, List<Long> terms) {
         static Image of(GroupLog log) {
             List<Long> terms = new ArrayList<>();
@@ -32,7 +32,7 @@ final class TracedReplica implements RaftTrace {
         }
     }
 
-    /** So many operations that went to the journal at once. */
+    /** A batch of operations written to the journal together. */
     private record Write(long position, int operations, Image after) {}
 
     private static final long UNKNOWN = -1;
@@ -56,7 +56,7 @@ final class TracedReplica implements RaftTrace {
         this.next = recorder.of(nodeId);
     }
 
-    /** The process died; finds out how many operations are left, and leaves it to the specification to doubt that. */
+    /** Records how many unsynced operations survived a crash. The specification checks whether that result is legal. */
     void restarting(GroupLog recovered) {
         Image left = Image.of(recovered);
         int survivors = left.equals(forced) ? 0 : -1;
@@ -66,8 +66,7 @@ final class TracedReplica implements RaftTrace {
             survivors = left.equals(write.after) ? operations : survivors;
         }
         if (survivors < 0) {
-            throw new IllegalStateException("node " + nodeId + " comes back with " + left
-                    + ", which it never wrote after " + forced + ": " + unforced);
+            throw new IllegalStateException("node " + nodeId + " recovered " + left + ", which matches neither the synced state " + forced + " nor a later write: " + unforced);
         }
         unforced.clear();
         forced = left;
@@ -81,7 +80,7 @@ final class TracedReplica implements RaftTrace {
 
     void turnBegins(long durable) {
         durablePosition = durable;
-        // Before its first turn a process has written nothing.
+        // A process has written nothing before its first duty cycle.
         writtenPosition = writtenPosition == UNKNOWN ? durable : writtenPosition;
     }
 
@@ -96,7 +95,9 @@ final class TracedReplica implements RaftTrace {
         writtenPosition = written;
     }
 
-    /** Records a force of at most so many writes, as far as the pipeline has heard. */
+    /**
+     * Records a sync of up to {@code writes} batches, limited by the durable position that the pipeline has observed.
+     */
     private void force(int writes) {
         int operations = 0;
         for (int i = 0; i < writes && unforced.getFirst().position <= durablePosition; i++) {
@@ -109,7 +110,7 @@ final class TracedReplica implements RaftTrace {
         }
     }
 
-    /** The force is an event of its own, and what the core does about it comes after. */
+    /** Records the sync as a separate event before the Raft core's reaction to it. */
     @Override
     public void durableTo(long index) {
         if (tracer.isOver()) {
@@ -202,7 +203,7 @@ final class TracedReplica implements RaftTrace {
 
     @Override
     public void snapshotInstalled(long index, long term) {
-        throw new IllegalStateException("a snapshot before the first compaction");
+        throw new IllegalStateException("unexpected snapshot installation before the first compaction");
     }
 
     @Override

@@ -9,22 +9,22 @@ import java.net.UnknownHostException;
 import org.agrona.SystemUtil;
 
 /**
- * Aeron channel strings: ours are built here, and those that strangers send are checked here.
+ * Builds Aeron channel URIs and validates those supplied by untrusted clients.
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 public final class Channels {
-    /** The channel of clients that share a machine and a driver with the node. */
+    /** Channel for clients that share the node's media driver. */
     public static final String IPC = "aeron:ipc";
 
     private static final String UDP_ENDPOINT = "aeron:udp?endpoint=";
     private static final int MAX_RESPONSE_CHANNEL_LENGTH = 280;
     private static final int MAX_PORT = 65_535;
 
-    /** Fits Ethernet with headers to spare; Aeron's own default. */
+    /** Aeron's default MTU, which fits in an Ethernet frame together with the IP and UDP headers. */
     static final int DEFAULT_MTU_LENGTH = 1408;
 
-    /** The loopback takes 64 KiB; fewer and larger packets cost fewer system calls. */
+    /** MTU for loopback, which supports up to 64 KiB. Larger datagrams need fewer system calls. */
     public static final int LOOPBACK_MTU_LENGTH = 32 * 1024;
 
     private static final int MTUS_OF_A_TERM = 8;
@@ -32,21 +32,19 @@ public final class Channels {
     private Channels() {}
 
     /**
-     * Returns the channel on which an endpoint is listened to.
+     * Returns the channel URI for subscribing on an endpoint.
      *
-     * @param endpoint host:port; port 0 lets the platform choose
-     * @return a channel
+     * @param endpoint endpoint in {@code host:port} form; port 0 selects an ephemeral port
      */
     public static String listen(String endpoint) {
         return UDP_ENDPOINT + endpoint;
     }
 
     /**
-     * Returns the channel on which an endpoint is sent to.
+     * Returns the channel URI for publishing to an endpoint.
      *
-     * @param endpoint        host:port
-     * @param termLengthBytes power of two; the longest message is an eighth of it
-     * @return a channel
+     * @param endpoint endpoint in {@code host:port} form
+     * @param termLengthBytes term length, a power of two; the maximum message length is one eighth of it
      */
     public static String send(String endpoint, int termLengthBytes) {
         return UDP_ENDPOINT + endpoint + "|term-length=" + termLengthBytes + "|mtu="
@@ -54,26 +52,26 @@ public final class Channels {
     }
 
     /**
-     * Returns the channel on which a client is answered, from the untrusted text that it sent.
+     * Validates the response channel requested by a client and returns the URI to publish on. The client may choose
+     * the endpoint but no other channel parameter.
      *
-     * @param requested       {@code aeron:udp?endpoint=host:port}, or {@code aeron:ipc}
-     * @param termLengthBytes power of two
-     * @param ipcAllowed      whether clients of the same driver are served
-     * @return a channel that names one endpoint and nothing else of the client's choosing
-     * @throws GrapeException MALFORMED_MESSAGE if it is anything but that
+     * @param requested untrusted URI, either {@code aeron:udp?endpoint=host:port} or {@code aeron:ipc}
+     * @param termLengthBytes term length, a power of two
+     * @param ipcAllowed whether IPC clients are accepted
+     * @throws GrapeException with {@code MALFORMED_MESSAGE} if the channel is invalid or not allowed
      */
     public static String response(String requested, int termLengthBytes, boolean ipcAllowed) {
         if (requested.length() > MAX_RESPONSE_CHANNEL_LENGTH) {
-            throw malformed("it is longer than " + MAX_RESPONSE_CHANNEL_LENGTH + " characters");
+            throw malformed("URI is longer than " + MAX_RESPONSE_CHANNEL_LENGTH + " characters");
         }
         if (requested.equals(IPC)) {
             if (!ipcAllowed) {
-                throw malformed("this node serves no clients over IPC");
+                throw malformed("IPC ingress is disabled on this node");
             }
             return IPC + "?term-length=" + termLengthBytes;
         }
         if (!requested.startsWith(UDP_ENDPOINT)) {
-            throw malformed("it must be aeron:udp?endpoint=host:port");
+            throw malformed("expected aeron:udp?endpoint=host:port");
         }
         String endpoint = requested.substring(UDP_ENDPOINT.length());
         checkEndpoint(endpoint);
@@ -83,19 +81,19 @@ public final class Channels {
     private static void checkEndpoint(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
         if (colon < 1) {
-            throw malformed("the endpoint is not host:port");
+            throw malformed("endpoint must be host:port");
         }
         String host = endpoint.substring(0, colon);
         for (int i = 0; i < host.length(); i++) {
             if (!isHostCharacter(host.charAt(i))) {
-                throw malformed("the host holds a character that no host name has");
+                throw malformed("host name contains an illegal character");
             }
         }
         if (port(endpoint) < 1) {
-            throw malformed("the port is not 1 to 65535");
+            throw malformed("port must be between 1 and 65535");
         }
         if (isMulticast(host)) {
-            throw malformed("a multicast or broadcast address is not answered");
+            throw malformed("multicast and broadcast addresses are not allowed");
         }
     }
 
@@ -130,12 +128,7 @@ public final class Channels {
         return first >= 224;
     }
 
-    /**
-     * Returns the port of an endpoint.
-     *
-     * @param endpoint host:port
-     * @return 0 to 65535, or -1 if there is none
-     */
+    /** Returns the port (0 to 65535) of a {@code host:port} endpoint, or -1 if it is missing or invalid. */
     static int port(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
         int digits = endpoint.length() - colon - 1;
@@ -153,35 +146,29 @@ public final class Channels {
         return port <= MAX_PORT ? port : -1;
     }
 
-    /**
-     * Returns the host of an endpoint, without the brackets of an IPv6 address.
-     *
-     * @param endpoint host:port
-     * @return the host
-     */
+    /** Returns the host of a {@code host:port} endpoint, without the brackets around an IPv6 address. */
     static String host(String endpoint) {
         String host = endpoint.substring(0, Math.max(0, endpoint.lastIndexOf(':')));
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Aeron's own property says it, for a network that takes more than Ethernet, or less. */
+    /** Selects the MTU for an endpoint. The {@code aeron.mtu.length} system property overrides the default. */
     private static int mtuLength(String endpoint, int termLengthBytes) {
         int usual = isLoopback(host(endpoint)) ? LOOPBACK_MTU_LENGTH : DEFAULT_MTU_LENGTH;
         return Math.min(
                 SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, usual), termLengthBytes / MTUS_OF_A_TERM);
     }
 
-    /** Looks only at names and literals, because a look-up could block the caller. */
+    /** Recognises only {@code localhost} and address literals, because a DNS lookup could block. */
     private static boolean isLoopback(String host) {
         return host.equals("localhost") || host.equals("::1") || host.matches("127(\\.\\d{1,3}){1,3}");
     }
 
     /**
-     * Resolves an endpoint for a socket of this machine.
+     * Resolves a {@code host:port} endpoint to a socket address.
      *
-     * @param endpoint host:port
-     * @return the address
-     * @throws GrapeException INVALID_CONFIGURATION if it is not host:port or the host is unknown
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the endpoint is malformed or its host cannot be
+     *     resolved
      */
     static InetSocketAddress resolve(String endpoint) {
         int port = port(endpoint);
@@ -194,12 +181,12 @@ public final class Channels {
         } catch (UnknownHostException unknown) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "endpoint: the host of '" + endpoint + "' is not known; use an address of this machine.",
+                    "endpoint: cannot resolve the host of '" + endpoint + "'; use an address of this machine",
                     unknown);
         }
     }
 
     private static GrapeException malformed(String why) {
-        return new GrapeException(ErrorCode.MALFORMED_MESSAGE, "The response channel was refused: " + why + ".");
+        return new GrapeException(ErrorCode.MALFORMED_MESSAGE, "invalid response channel: " + why);
     }
 }

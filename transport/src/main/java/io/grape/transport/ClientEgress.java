@@ -3,23 +3,23 @@ package io.grape.transport;
 import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 
-/** The way back to one client, as the node's sessions see it. Any thread. */
+/** Sends responses to one client. Implementations are thread-safe. */
 public interface ClientEgress extends AutoCloseable {
     /**
-     * Offers one message.
+     * Offers a message to the client without blocking.
      *
-     * @param buffer holds the message
-     * @param offset of its first byte
-     * @param length of the message in bytes
-     * @return what became of it
+     * @param buffer buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @return the outcome of the offer
      */
     @HotPath
     SendOutcome offer(DirectBuffer buffer, int offset, int length);
 
-    /** Returns whether the client listens, as far as is known. */
+    /** Returns whether the client's subscription is connected. */
     boolean isConnected();
 
-    /** Gives the way up. Idempotent. */
+    /** Closes the response stream. Idempotent. */
     @Override
     void close();
 }

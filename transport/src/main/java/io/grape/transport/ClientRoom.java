@@ -6,11 +6,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Lets no more clients in than there is memory for.
+ * Limits the number of clients to what the media driver's directory can hold in term buffers.
  *
- * <p>A stream takes its memory as it is used, because to take all at once would hold up everybody else for as long as
- * some thousand pages take. So what is free now must do for all that clients may still use: a store into a page that the
- * system cannot give ends the process. Any thread.
+ * <p>Term buffers are sparse files, because pre-touching their pages would stall all other streams. Writing to a
+ * mapped page that the operating system cannot allocate crashes the process, so the current free space must cover the
+ * full buffers of every client.
+ *
+ * <p>May be called from any thread.
  */
 final class ClientRoom {
     private final LongSupplier freeBytes;
@@ -18,8 +20,8 @@ final class ClientRoom {
     private final AtomicInteger clients = new AtomicInteger();
 
     /**
-     * @param freeBytes  of the driver's directory
-     * @param bytesOfOne that the streams of one client may use
+     * @param freeBytes supplies the free space in the driver's directory
+     * @param bytesOfOne maximum size of one client's term buffers
      */
     ClientRoom(LongSupplier freeBytes, long bytesOfOne) {
         this.freeBytes = freeBytes;
@@ -27,9 +29,9 @@ final class ClientRoom {
     }
 
     /**
-     * Takes room for one more client.
+     * Reserves memory for a new client.
      *
-     * @throws GrapeException MEMORY_LIMIT if there is none
+     * @throws GrapeException with {@code MEMORY_LIMIT} if there is not enough free space
      */
     void take() {
         long needed = (clients.get() + 1) * bytesOfOne;
@@ -37,14 +39,12 @@ final class ClientRoom {
         if (free < needed) {
             throw new GrapeException(
                     ErrorCode.MEMORY_LIMIT,
-                    "The media driver's directory has " + (free >> 20) + " MiB free, and " + clients.get()
-                            + " clients and one more may need " + (needed >> 20)
-                            + ". Give /dev/shm more (docker run --shm-size), or close clients.");
+                    "cannot accept client: the media driver directory has " + (free >> 20) + " MiB free, but " + clients.get() + " existing clients plus this one need up to " + (needed >> 20) + " MiB. Enlarge /dev/shm (docker run --shm-size) or close other clients.");
         }
         clients.incrementAndGet();
     }
 
-    /** Gives the room of one client back. */
+    /** Releases one client's reservation. */
     void giveBack() {
         clients.decrementAndGet();
     }

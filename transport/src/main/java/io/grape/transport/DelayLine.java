@@ -6,27 +6,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Carries out what {@link LinkFaults} decides: loses, duplicates, or holds a copy back until it is due.
+ * Drops, duplicates or delays outgoing messages as directed by {@link LinkFaults}.
  *
- * <p>One thread, the one that sends. It allocates, because it is not there when nothing is injected. At most
- * {@link #MAX_HELD} copies are held; more are lost, as on a full queue of a network.
+ * <p>At most {@link #MAX_HELD} messages are delayed at once; further ones are dropped, as by a full network queue.
+ * Confined to the sending thread. This class allocates, but is used only when fault injection is enabled.
  */
 final class DelayLine {
-    /** Most copies held back at a time. */
     static final int MAX_HELD = 10_000;
 
-    /** Where copies go when their time has come. */
+    /** Destination for messages that are due. */
     @FunctionalInterface
     interface Outlet {
-        /**
-         * Offers one message.
-         *
-         * @param peerNodeId to whom
-         * @param buffer     holds the message
-         * @param offset     of its first byte
-         * @param length     of the message in bytes
-         * @return what became of it
-         */
+        /** Offers a message to a peer and returns the outcome. */
         SendOutcome offer(int peerNodeId, DirectBuffer buffer, int offset, int length);
     }
 
@@ -42,23 +33,20 @@ final class DelayLine {
     private final PriorityQueue<Held> held = new PriorityQueue<>();
     private long nextOrdinal;
 
-    /**
-     * @param outlet where copies go
-     */
     DelayLine(Outlet outlet) {
         this.outlet = outlet;
     }
 
     /**
-     * Sends one message under faults.
+     * Sends a message, applying the given faults.
      *
-     * @param faults     decide
-     * @param peerNodeId to whom
-     * @param buffer     holds the message
-     * @param offset     of its first byte
-     * @param length     of the message in bytes
-     * @param nowNs      monotonic, nanoseconds
-     * @return what the sender sees: SENT for what was lost or held back
+     * @param faults determines the number of copies and their delays
+     * @param peerNodeId destination node id
+     * @param buffer buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @param nowNs current monotonic time
+     * @return the outcome of the offer, or {@code SENT} if the message was dropped or delayed
      */
     SendOutcome send(LinkFaults faults, int peerNodeId, DirectBuffer buffer, int offset, int length, long nowNs) {
         release(nowNs);
@@ -84,10 +72,10 @@ final class DelayLine {
     }
 
     /**
-     * Offers what is due; what is not accepted then is lost, as on a real network.
+     * Offers the delayed messages that are due. A message whose offer fails is dropped.
      *
-     * @param nowNs monotonic, nanoseconds
-     * @return copies offered
+     * @param nowNs current monotonic time
+     * @return the number of messages offered
      */
     int release(long nowNs) {
         int released = 0;
@@ -99,7 +87,7 @@ final class DelayLine {
         return released;
     }
 
-    /** Returns how many copies are held back. */
+    /** Returns the number of messages currently delayed. */
     int heldCount() {
         return held.size();
     }

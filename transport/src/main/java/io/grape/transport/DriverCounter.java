@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A counter of the media driver that was asked for: until the driver has made it, figures go nowhere. One thread. */
+/**
+ * An asynchronously registered Aeron counter. Values are discarded until the media driver completes the registration.
+ * Not thread-safe.
+ */
 final class DriverCounter implements LongConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(DriverCounter.class);
 
@@ -43,7 +46,7 @@ final class DriverCounter implements LongConsumer {
             counter = aeron.getCounter(registrationId);
         } catch (AeronException refused) {
             isRefused = true;
-            LOG.warn("no counter registrationId={}: {}", registrationId, refused.getMessage());
+            LOG.warn("Failed to add Aeron counter: registrationId={} error={}", registrationId, refused.getMessage());
         }
         return counter;
     }

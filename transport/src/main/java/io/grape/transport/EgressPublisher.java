@@ -11,11 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way back to one client.
+ * Publishes responses to one client.
  *
- * <p>Any thread may offer. The publication is made in the background, so that a channel which leads nowhere blocks
- * nobody: offers are NOT_CONNECTED until it stands and CLOSED if it cannot. Nothing is kept for a client that does not
- * listen; a reply that is not accepted is the sender's to drop or to offer again.
+ * <p>The publication is added asynchronously so that a bad channel cannot block the caller. Offers return
+ * {@code NOT_CONNECTED} until it is connected, and {@code CLOSED} if registration fails. Failed offers are not
+ * queued; the caller must retry or drop the message.
+ *
+ * <p>Thread-safe.
  */
 public final class EgressPublisher implements ClientEgress {
     private static final Logger LOG = LoggerFactory.getLogger(EgressPublisher.class);
@@ -27,7 +29,7 @@ public final class EgressPublisher implements ClientEgress {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable ConcurrentPublication publication;
 
-    /** @param onClosed runs once, on whichever thread closes or finds that the channel cannot be used */
+    /** @param onClosed invoked once, by the thread that closes this publisher or detects a failed registration */
     EgressPublisher(Aeron aeron, long registrationId, OutcomeCounters counters, Runnable onClosed) {
         this.onClosed = onClosed;
         this.aeron = aeron;
@@ -35,14 +37,6 @@ public final class EgressPublisher implements ClientEgress {
         this.counters = counters;
     }
 
-    /**
-     * Offers one message.
-     *
-     * @param buffer holds the message
-     * @param offset of its first byte
-     * @param length of the message in bytes
-     * @return what became of it
-     */
     @Override
     @HotPath
     public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
@@ -72,25 +66,24 @@ public final class EgressPublisher implements ClientEgress {
             return found;
         } catch (AeronException refused) {
             end();
-            LOG.info("a client's response channel cannot be used: {}", refused.getMessage());
+            LOG.info("Failed to open client response channel: {}", refused.getMessage());
             return null;
         }
     }
 
-    /** Returns whether the client listens, as far as is known; any thread. */
     @Override
     public boolean isConnected() {
         ConcurrentPublication current = publication == null ? tryFind() : publication;
         return current != null && current.isConnected();
     }
 
-    /** Returns whether offers can never succeed any more; any thread. */
+    /** Returns whether this publisher or its publication is closed, so that no offer can succeed. */
     public boolean isClosed() {
         ConcurrentPublication current = publication;
         return isClosed.get() || (current != null && current.isClosed());
     }
 
-    /** Closes the publication. Idempotent; any thread. */
+    /** Closes the publication. Idempotent. */
     @Override
     public void close() {
         if (!end()) {

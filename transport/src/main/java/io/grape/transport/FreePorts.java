@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds ports on loopback that nobody uses: for UDP, the node's streams, and for TCP, its HTTP server. They lie below
- * those that systems give to sockets that ask for any port (from 32768 on Linux, from 49152 by RFC 6335, section 6), so
- * that no client that connects in the meantime is given one of them. It also tells a node whether its own is free.
+ * Finds loopback ports that are free for both UDP (Aeron) and TCP (HTTP), and checks that a configured endpoint can
+ * be bound.
+ *
+ * <p>Ports are chosen below the ephemeral range (from 32768 on Linux, from 49152 in RFC 6335, section 6), so the
+ * operating system cannot assign one to a client socket before the node binds it.
  */
 public final class FreePorts {
     private static final int FIRST = 10_000;
@@ -26,11 +28,11 @@ public final class FreePorts {
     private FreePorts() {}
 
     /**
-     * Returns different ports that were free a moment ago. For a minute no other call finds them, in whatever process; another
-     * program may still take one before it is used, and then the node says PORT_IN_USE.
+     * Returns distinct free ports. For about a minute, no other call in any process returns the same ports. An
+     * unrelated program may still bind one first, in which case the node fails with {@code PORT_IN_USE}.
      *
-     * @param count how many
-     * @throws IOException if too few are free
+     * @param count number of ports to find
+     * @throws IOException if too few ports are free
      */
     public static List<Integer> find(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
@@ -42,13 +44,12 @@ public final class FreePorts {
             }
         }
         if (ports.size() < count) {
-            throw new IOException("of the ports from " + FIRST + " to " + (END - 1) + " only " + ports.size()
-                    + " are free for UDP and TCP, and " + count + " are needed");
+            throw new IOException("port range " + FIRST + "-" + (END - 1) + " has only " + ports.size() + " ports free for both UDP and TCP, but " + count + " are required");
         }
         return ports;
     }
 
-    /** Says who is in the way before a driver is started, rather than by a driver's stack trace. */
+    /** Checks that the endpoint can be bound, to report a conflict clearly before the media driver starts. */
     static void require(String endpoint) {
         InetSocketAddress address = Channels.resolve(endpoint);
         try (DatagramSocket socket = new DatagramSocket(null)) {
@@ -60,7 +61,7 @@ public final class FreePorts {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "Cannot open a UDP socket at " + endpoint + ": " + failed.getMessage(),
+                    "cannot open UDP socket on " + endpoint + ": " + failed.getMessage(),
                     failed);
         }
     }
@@ -68,15 +69,13 @@ public final class FreePorts {
     static GrapeException inUse(String endpoint, Throwable cause) {
         return new GrapeException(
                 ErrorCode.PORT_IN_USE,
-                "UDP " + endpoint + " cannot be listened on (" + cause.getMessage()
-                        + "). Stop the process that holds it (ss -lunp shows which), or choose an address of this "
-                        + "machine and a free port.",
+                "cannot bind UDP endpoint " + endpoint + " (" + cause.getMessage() + "). Stop the process using it (see ss -lunp), " + "or choose an address of this machine and a free port.",
                 cause);
     }
 
     /**
-     * Leaves a free port in TCP's state TIME-WAIT (RFC 9293, section 3.6.1). Servers, which set {@code SO_REUSEADDR}, can listen on it; this method, which does
-     * not, finds it taken.
+     * Reserves a free port by leaving it in the TCP TIME-WAIT state (RFC 9293, section 3.6.1). Servers can still bind
+     * it because they set {@code SO_REUSEADDR}; later calls to this method cannot.
      */
     private static boolean reserve(int port) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -86,10 +85,10 @@ public final class FreePorts {
             udp.bind(address);
             server.setReuseAddress(false);
             server.bind(address);
-            // Linux wants the option of what waits, too.
+            // Linux also requires SO_REUSEADDR on the socket that is in TIME-WAIT.
             server.setReuseAddress(true);
             client.connect(address);
-            // The side that closes first is the one that waits.
+            // The side that closes first enters TIME-WAIT.
             server.accept().close();
             return true;
         } catch (BindException taken) {

@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** A guard between the streams of peers and who takes their messages. Polling thread. */
+/** Applies a {@link PeerGuard} to the transport's Raft and bulk streams. Confined to the polling thread. */
 final class GuardedStreams implements PeerGuard.Links {
     private final NodeTransport transport;
     private final PeerGuard guard;
@@ -26,13 +26,13 @@ final class GuardedStreams implements PeerGuard.Links {
         return guard;
     }
 
-    /** Returns what stands before a handler of Raft messages. */
+    /** Returns a handler that forwards only authenticated Raft messages to {@code handler}. */
     @HotPath
     MessageHandler raft(MessageHandler handler) {
         return raft.before(handler);
     }
 
-    /** Returns what stands before a handler of bulk messages. */
+    /** Returns a handler that forwards only authenticated bulk messages to {@code handler}. */
     @HotPath
     MessageHandler bulk(MessageHandler handler) {
         return bulk.before(handler);
@@ -42,7 +42,7 @@ final class GuardedStreams implements PeerGuard.Links {
         guard.forget(streamId, sessionId);
     }
 
-    /** Hands on what is admitted; the rest is gone, for its sender cannot be told from a stranger. */
+    /** Forwards messages from authenticated sessions and consumes all others. */
     private static final class Gate implements MessageHandler {
         private final PeerGuard guard;
         private final int streamId;

@@ -15,11 +15,14 @@ import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls a subscription and hands on whole messages: fragments are put together, up to a longest message.
+ * Polls a subscription, reassembles fragments and delivers complete messages to a {@link MessageHandler}.
  *
- * <p>One thread. A message within one fragment is handed on where it lies; a longer one is copied together in a buffer
- * of its sender, which is freed when the sender's image goes. A message above the limit is counted and dropped, so that
- * no sender can make memory grow. A handler that does not take a message is offered it again.
+ * <p>Unfragmented messages are delivered without copying. Fragmented messages are assembled in a per-session buffer,
+ * which is released when the image becomes unavailable. Messages above the maximum length are counted and dropped,
+ * which bounds the memory used per sender. A message that the handler does not consume is redelivered on the next
+ * poll.
+ *
+ * <p>Not thread-safe, except where noted.
  */
 public final class MessageAdapter implements AutoCloseable {
     private static final int INITIAL_ASSEMBLY_LENGTH = 4096;
@@ -37,7 +40,7 @@ public final class MessageAdapter implements AutoCloseable {
     private @Nullable MessageHandler handler;
     private @Nullable IntConsumer departureListener;
 
-    /** The fragments so far of one sender's message. */
+    /** Reassembly state for one session. */
     private static final class Assembly {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_ASSEMBLY_LENGTH);
         int length;
@@ -47,8 +50,8 @@ public final class MessageAdapter implements AutoCloseable {
     }
 
     /**
-     * @param subscription     polled and closed by this adapter
-     * @param maxMessageLength longest message that is handed on, bytes
+     * @param subscription subscription to poll; this adapter takes ownership of it
+     * @param maxMessageLength maximum length of a delivered message, in bytes
      */
     public MessageAdapter(Subscription subscription, int maxMessageLength) {
         this.subscription = subscription;
@@ -56,20 +59,20 @@ public final class MessageAdapter implements AutoCloseable {
     }
 
     /**
-     * Sets who hears, on the polling thread, that a sender's stream is gone.
+     * Sets the listener invoked on the polling thread when an image becomes unavailable.
      *
-     * @param listener takes the sender's Aeron session id
+     * @param listener receives the image's Aeron session id
      */
     public void onDeparture(IntConsumer listener) {
         departureListener = listener;
     }
 
     /**
-     * Hands on what has arrived.
+     * Polls the subscription for messages.
      *
-     * @param messageHandler takes the messages
-     * @param limit          most fragments of this poll
-     * @return fragments polled; above 0 if there was work
+     * @param messageHandler receives reassembled messages
+     * @param limit maximum number of fragments to read
+     * @return the number of fragments read
      */
     @HotPath
     public int poll(MessageHandler messageHandler, int limit) {
@@ -84,7 +87,7 @@ public final class MessageAdapter implements AutoCloseable {
         return subscription.controlledPoll(fragmentHandler, limit);
     }
 
-    /** The number alone does not tell: one may go and another come between two polls. */
+    /** Comparing image counts is not enough, because one image may replace another between polls. */
     @HotPath
     private void lookForNewcomer(Image image) {
         hasNewcomer |= !images.contains(image.sessionId());
@@ -181,22 +184,22 @@ public final class MessageAdapter implements AutoCloseable {
         return ControlledFragmentHandler.Action.CONTINUE;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void countOversized() {
         oversizedMessages++;
     }
 
-    /** Returns how many messages were dropped because they were above the limit; any thread. */
+    /** Returns the number of messages dropped for exceeding the maximum length. Thread-safe. */
     public long oversizedMessages() {
         return oversizedMessages;
     }
 
-    /** Returns how many senders are connected; any thread. */
+    /** Returns the number of connected images. Thread-safe. */
     public int senderCount() {
         return subscription.imageCount();
     }
 
-    /** Returns the channel with the port that was bound, or null while the socket is not there yet. */
+    /** Returns the channel URI with the bound port, or null if the socket is not yet bound. */
     public @Nullable String resolvedChannel() {
         return subscription.tryResolveChannelEndpointPort();
     }

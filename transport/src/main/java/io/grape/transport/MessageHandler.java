@@ -2,18 +2,18 @@ package io.grape.transport;
 
 import org.agrona.DirectBuffer;
 
-/** Takes whole messages from a {@link MessageAdapter}, on the thread that polls it. */
+/** Callback for reassembled messages, invoked on the thread that polls a {@link MessageAdapter}. */
 @FunctionalInterface
 public interface MessageHandler {
     /**
-     * Takes one message.
+     * Handles a message. The buffer is valid only during this call.
      *
-     * @param buffer         holds the message; valid during this call
-     * @param offset         of its first byte
-     * @param length         of the message in bytes
-     * @param aeronSessionId which sender's stream it came on
-     * @return true if it was taken; false to be offered the same message again at the next poll, which holds the
-     *     sender back by flow control
+     * @param buffer buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @param aeronSessionId session id of the sender's publication
+     * @return true if the message was consumed; false to have it redelivered on the next poll, which applies back
+     *     pressure to the sender
      */
     boolean onMessage(DirectBuffer buffer, int offset, int length, int aeronSessionId);
 }

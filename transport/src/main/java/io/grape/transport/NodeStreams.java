@@ -3,38 +3,41 @@ package io.grape.transport;
 import io.grape.platform.HotPath;
 
 /**
- * What a node's inbound agent and its sessions need of a transport: {@link NodeTransport}, or a simulated network.
+ * The transport operations used by a node's inbound agent and client sessions. Implemented by {@link NodeTransport}
+ * and by the simulated network.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Called on the inbound agent's thread.
  */
 public interface NodeStreams {
     /**
-     * Hands on what other members have sent.
+     * Polls for Raft messages from peers.
      *
-     * @param limit most fragments
-     * @return fragments polled
+     * @param handler receives reassembled messages
+     * @param limit maximum number of fragments to read
+     * @return the number of fragments read
      */
     @HotPath
     int pollRaft(MessageHandler handler, int limit);
 
     /**
-     * Hands on what clients have sent.
+     * Polls for client requests.
      *
-     * @param limit most fragments
-     * @return fragments polled
+     * @param handler receives reassembled messages
+     * @param limit maximum number of fragments to read
+     * @return the number of fragments read
      */
     @HotPath
     int pollIngress(MessageHandler handler, int limit);
 
-    /** Advances what could not leave at once; returns work done. */
+    /** Performs pending send work and returns the work count. */
     @HotPath
     int doSendWork();
 
     /**
-     * Opens the way back to a client; returns at once.
+     * Opens a response stream to a client without blocking.
      *
-     * @param channel  that the client listens on
-     * @param streamId on that channel
+     * @param channel the client's response channel
+     * @param streamId the client's response stream id
      */
     ClientEgress openEgress(String channel, int streamId);
 }

@@ -29,15 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All of a node's Aeron: one driver, one endpoint, four streams.
+ * Owns a node's Aeron resources: the media driver and the ingress, egress, Raft and bulk streams.
  *
- * <p>Threads: the inbound agent alone polls; one sending thread alone sends to peers, changes peers and calls
- * {@link #doSendWork}; any thread opens egress and offers to it; any thread closes, once the others have stopped.
+ * <p>Only the inbound agent may poll. A single sending thread sends to peers, adds and removes them, and calls
+ * {@link #doSendWork}. Any thread may open and use an egress publisher. The transport may be closed from any thread
+ * once the others have stopped.
  */
 public final class NodeTransport implements NodeStreams, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTransport.class);
 
-    /** Terms: three of what it asks, and three of what it is answered. */
+    /** Three term buffers for ingress and three for egress. */
     private static final long TERMS_OF_A_CLIENT = 6;
 
     private final TransportConfig config;
@@ -76,29 +77,26 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /**
-     * Opens the sockets and streams of a node.
+     * Starts or connects to the media driver and opens the node's streams. The caller must close the transport.
      *
-     * @param config where it listens and whom it sends to
-     * @return a transport to close
-     * @throws GrapeException PORT_IN_USE naming the endpoint, INVALID_CONFIGURATION for an unknown host
-     * @throws FaultException IO_FAILURE if the driver cannot be had
+     * @throws GrapeException with {@code PORT_IN_USE} if an endpoint cannot be bound, or
+     *     {@code INVALID_CONFIGURATION} if a host cannot be resolved
+     * @throws FaultException with {@code IO_FAILURE} if the media driver is unavailable
      */
     public static NodeTransport open(TransportConfig config) {
         return open(config, System::nanoTime);
     }
 
     /**
-     * Opens the sockets and streams of a node, with a clock.
+     * Like {@link #open(TransportConfig)}, with an explicit clock.
      *
-     * @param config where it listens and whom it sends to
-     * @param clock  monotonic; times reopening and injected delays
-     * @return a transport to close
+     * @param clock monotonic clock for publication retries and injected delays
      */
     public static NodeTransport open(TransportConfig config, NanoClock clock) {
         Set<String> endpoints =
                 new LinkedHashSet<>(List.of(config.endpoint(), config.raftEndpoint(), config.bulkEndpoint()));
         if (!config.driver().external()) {
-            // An external driver may hold the port already for a process of ours that is going away.
+            // Not checked with an external driver, which may still hold the port for this node's previous process.
             endpoints.forEach(FreePorts::require);
         }
         DriverHandle driver = DriverHandle.forNode(config.driver(), config.nodeId(), config.endpoint());
@@ -138,18 +136,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "Stream " + streamId + " of " + channel + " could not be opened: " + text,
+                    "cannot subscribe to stream " + streamId + " on " + channel + ": " + text,
                     refused);
         }
     }
 
-    /**
-     * Hands on what clients have sent.
-     *
-     * @param handler takes whole messages
-     * @param limit   most fragments
-     * @return fragments polled
-     */
     @Override
     @HotPath
     public int pollIngress(MessageHandler handler, int limit) {
@@ -160,13 +151,6 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return work;
     }
 
-    /**
-     * Hands on Raft messages of peers.
-     *
-     * @param handler takes whole messages
-     * @param limit   most fragments
-     * @return fragments polled
-     */
     @Override
     @HotPath
     public int pollRaft(MessageHandler handler, int limit) {
@@ -174,11 +158,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /**
-     * Believes other nodes only once they have shown that they know the secret. Set before the first poll; the thread that polls must be
-     * the one that sends.
+     * Requires peers to authenticate before their messages are delivered. Must be called before the first poll.
+     * Polling and sending must then use the same thread.
      *
-     * @param secret of the cluster
-     * @param random draws challenges; not to be foreseen
+     * @param secret the cluster's shared secret
+     * @param random cryptographically secure source of challenge nonces
      */
     public void guardPeers(ClusterSecret secret, RandomGenerator random) {
         GuardedStreams made = new GuardedStreams(config.nodeId(), secret, this, clock, random);
@@ -187,35 +171,35 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         guarded = made;
     }
 
-    /** Returns the nodes that are sent to. */
+    /** Returns the node ids of all registered peers. */
     int[] peers() {
         return raftPublishers.keySet().stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** Returns the way to a node on a stream, or null if the node is not known. */
+    /** Returns the publisher for a peer and stream, or null if the peer is unknown. */
     @Nullable
     PeerPublisher publisher(int node, int streamId) {
         return (streamId == StreamId.RAFT ? raftPublishers : bulkPublishers).get(node);
     }
 
-    /** Returns messages of peers that were dropped because their senders had shown nothing; any thread. */
+    /** Returns the number of peer messages dropped as unauthenticated. Thread-safe. */
     public long unauthenticatedPeerFrames() {
         GuardedStreams current = guarded;
         return current == null ? 0 : current.guard().droppedFrames();
     }
 
-    /** Returns proofs of peers that were refused; any thread. */
+    /** Returns the number of rejected authentication proofs. Thread-safe. */
     public long refusedPeerProofs() {
         GuardedStreams current = guarded;
         return current == null ? 0 : current.guard().refusedProofs();
     }
 
     /**
-     * Hands on bulk data of peers.
+     * Polls for bulk messages from peers.
      *
-     * @param handler takes whole messages
-     * @param limit   most fragments
-     * @return fragments polled
+     * @param handler receives reassembled messages
+     * @param limit maximum number of fragments to read
+     * @return the number of fragments read
      */
     @HotPath
     public int pollBulk(MessageHandler handler, int limit) {
@@ -223,22 +207,23 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /**
-     * Sets who hears, on the polling thread, that a client's stream is gone. Set before the first poll.
+     * Sets the listener invoked on the polling thread when a client's ingress image becomes unavailable. Must be
+     * called before the first poll.
      *
-     * @param listener takes the Aeron session id that the client's messages came with
+     * @param listener receives the image's Aeron session id
      */
     public void onClientDeparture(IntConsumer listener) {
         ingress.forEach(adapter -> adapter.onDeparture(listener));
     }
 
     /**
-     * Offers one Raft message to a peer.
+     * Offers a Raft message to a peer.
      *
-     * @param peerNodeId to whom
-     * @param buffer     holds the message
-     * @param offset     of its first byte
-     * @param length     of the message in bytes
-     * @return what became of it; CLOSED if the peer is not known
+     * @param peerNodeId destination node id
+     * @param buffer buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @return the outcome of the offer, or {@code CLOSED} if the peer is unknown
      */
     @HotPath
     public SendOutcome sendToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
@@ -255,13 +240,13 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /**
-     * Offers one bulk message to a peer.
+     * Offers a bulk message to a peer.
      *
-     * @param peerNodeId to whom
-     * @param buffer     holds the message
-     * @param offset     of its first byte
-     * @param length     of the message in bytes
-     * @return what became of it; CLOSED if the peer is not known
+     * @param peerNodeId destination node id
+     * @param buffer buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @return the outcome of the offer, or {@code CLOSED} if the peer is unknown
      */
     public SendOutcome sendBulkToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
         PeerPublisher publisher = bulkPublishers.get(peerNodeId);
@@ -269,11 +254,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /**
-     * Sends what injected delays have held back until now, and what guarding against strangers asks for, and does the driver's work if
-     * the polling thread is to do it.
+     * Runs the media driver if it is in invoker mode, then sends any delayed messages and authentication messages
+     * that are due.
      *
-     * @return work done
-     * @throws FaultException FAIL_NODE if the driver is lost: what is offered would go nowhere, and nobody would be heard
+     * @return the work count
+     * @throws FaultException with severity {@code FAIL_NODE} if the connection to the media driver is lost
      */
     @Override
     public int doSendWork() {
@@ -286,20 +271,16 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
 
     private FaultException driverLost() {
         String cause = config.driver().external()
-                ? "It has stopped or was not heard for long: see to it, then start the node."
-                : "This process stood still for more than ten minutes, or the driver failed and has said why above. Start the node again.";
+                ? "The external driver stopped or timed out. Check the driver, then restart the node."
+                : "The process was paused for more than ten minutes, " + "or the driver failed (see earlier log entries). Restart the node.";
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,
-                "The media driver in " + driver.directory() + " is lost. " + cause,
+                "lost connection to the media driver in " + driver.directory() + ". " + cause,
                 null);
     }
 
-    /**
-     * Begins to send to a peer, or to its new address.
-     *
-     * @param peer the peer
-     */
+    /** Registers a peer, replacing any existing publishers for its node id. */
     public void addPeer(Peer peer) {
         removePeer(peer.nodeId());
         String raftChannel = Channels.send(peer.raftEndpoint(), config.peerTermLength());
@@ -308,61 +289,58 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         bulkPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> bulkChannel, StreamId.BULK, clock));
     }
 
-    /**
-     * Stops sending to a peer.
-     *
-     * @param peerNodeId node
-     */
+    /** Removes a peer and closes its publishers. */
     public void removePeer(int peerNodeId) {
         CloseHelper.closeAll(raftPublishers.remove(peerNodeId), bulkPublishers.remove(peerNodeId));
     }
 
     /**
-     * Opens the way back to a client; returns at once.
+     * Opens a response stream to a client without blocking.
      *
-     * @param channel  as the client asked; checked here, because strangers may send it
-     * @param streamId as the client asked
-     * @return offers are NOT_CONNECTED until the driver has made it
-     * @throws GrapeException MALFORMED_MESSAGE if channel or stream are not acceptable, MEMORY_LIMIT if there is no room for one more
+     * @param channel untrusted response channel requested by the client; validated here
+     * @param streamId response stream id requested by the client
+     * @return a publisher whose offers return {@code NOT_CONNECTED} until the publication is connected
+     * @throws GrapeException with {@code MALFORMED_MESSAGE} if the channel or stream id is invalid, or
+     *     {@code MEMORY_LIMIT} if there is no memory for another client
      */
     @Override
     public EgressPublisher openEgress(String channel, int streamId) {
         String checked = Channels.response(channel, config.egressTermLength(), config.ipcIngress());
         if (streamId <= 0) {
             throw new GrapeException(
-                    ErrorCode.MALFORMED_MESSAGE, "The response stream must be above 0, not " + streamId + ".");
+                    ErrorCode.MALFORMED_MESSAGE, "response stream id must be positive, but was " + streamId);
         }
         clientRoom.take();
         return new EgressPublisher(
                 aeron, aeron.asyncAddPublication(checked, streamId), egressCounters, clientRoom::giveBack);
     }
 
-    /** Returns how often the host of a peer has answered that nobody listens for Raft messages, or -1 if the peer is not known. */
+    /** Returns the number of ICMP port unreachable errors for a peer's Raft endpoint, or -1 if the peer is unknown. */
     @HotPath
     public long refusals(int peerNodeId) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
         return publisher == null ? -1 : publisher.refusals();
     }
 
-    /** Returns the bytes of Raft messages to a peer that have not left yet. The sending thread. */
+    /** Returns the number of bytes queued but not yet sent on a peer's Raft stream. Sending thread only. */
     @HotPath
     public long backlogBytes(int peerNodeId) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
         return publisher == null ? 0 : publisher.backlogBytes();
     }
 
-    /** Returns the offers of Raft messages to a peer by outcome, or null if the peer is not known. */
+    /** Returns the offer counters for a peer's Raft stream, or null if the peer is unknown. */
     public @Nullable OutcomeCounters peerCounters(int peerNodeId) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
         return publisher == null ? null : publisher.counters();
     }
 
-    /** Returns the offers to all clients by outcome; any thread. */
+    /** Returns the offer counters shared by all egress publishers. Thread-safe. */
     public OutcomeCounters egressCounters() {
         return egressCounters;
     }
 
-    /** Returns how many requests were dropped because they were above the limit; any thread. */
+    /** Returns the number of requests dropped for exceeding the maximum length. Thread-safe. */
     public long oversizedRequests() {
         long sum = 0;
         for (MessageAdapter adapter : ingress) {
@@ -371,48 +349,50 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return sum;
     }
 
-    /** Requests through shared memory wake nobody, and neither does what is held back here. */
+    /** IPC requests and messages delayed by fault injection do not wake the polling thread. */
     private boolean hasUnseenWork() {
         return delayLine != null || (ingress.size() > 1 && ingress.get(1).senderCount() > 0);
     }
 
-    /** Returns how the thread that polls is to wait: woken by an embedded driver, and waking it. */
+    /**
+     * Returns the polling thread's idle strategy. With an embedded driver, the poller and the driver wake each other.
+     */
     public WakeableIdle pollerIdle(IdleMode mode) {
         WakeableIdle poller = driver.pollerIdle(mode);
         poller.unseenWork(this::hasUnseenWork);
         return poller;
     }
 
-    /** Returns how the driver's thread waits, for threads other than the polling one that send. */
+    /** Returns the driver thread's idle strategy, so that other threads can wake the driver after an offer. */
     public WakeableIdle driverIdle() {
         return driver.idle();
     }
 
     /**
-     * Makes a counter of the driver, which {@code AeronStat} shows; it goes with this transport. Does not wait for the driver.
+     * Asynchronously adds an Aeron counter, visible in {@code AeronStat} until this transport is closed.
      *
-     * @param typeId 1000 or more
-     * @param label  what is shown beside the figure
-     * @return sets the figure; any one thread
+     * @param typeId counter type id, at least 1000
+     * @param label counter label
+     * @return a setter for the counter's value, for use by a single thread
      */
     public LongConsumer newCounter(int typeId, String label) {
         return new DriverCounter(aeron, aeron.asyncAddCounter(typeId, label));
     }
 
-    /** Returns where the driver's files lie. */
+    /** Returns the media driver's directory. */
     public Path aeronDirectory() {
         return driver.directory();
     }
 
-    /** Returns whether the driver is lost, after which nothing can be sent or received; any thread. */
+    /** Returns whether the connection to the media driver is lost, which is unrecoverable. Thread-safe. */
     public boolean isFailed() {
         return aeron.isClosed();
     }
 
-    /** Closes streams, sockets and an embedded driver. Idempotent. */
+    /** Closes all streams, and the media driver if it is embedded. Idempotent. */
     @Override
     public void close() {
-        LOG.debug("closing transport nodeId={} endpoint={}", config.nodeId(), config.endpoint());
+        LOG.debug("Closing transport: nodeId={} endpoint={}", config.nodeId(), config.endpoint());
         List<AutoCloseable> all = new ArrayList<>();
         all.addAll(raftPublishers.values());
         all.addAll(bulkPublishers.values());

@@ -3,7 +3,7 @@ package io.grape.transport;
 import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Counts offers by outcome; written by the senders, read by anyone. */
+/** Counts offers by {@link SendOutcome}. Thread-safe. */
 public final class OutcomeCounters {
     private final AtomicLongArray counts = new AtomicLongArray(SendOutcome.COUNT);
 
@@ -13,12 +13,7 @@ public final class OutcomeCounters {
         return outcome;
     }
 
-    /**
-     * Returns how often an outcome was seen.
-     *
-     * @param outcome which
-     * @return offers since the start
-     */
+    /** Returns the total number of offers with the given outcome. */
     public long get(SendOutcome outcome) {
         return counts.get(outcome.slot());
     }

@@ -1,20 +1,14 @@
 package io.grape.transport;
 
 /**
- * Another node of the cluster.
+ * The network addresses of another node in the cluster.
  *
- * @param nodeId       node
- * @param raftEndpoint host:port where it listens for Raft messages
- * @param bulkEndpoint host:port where it listens for snapshots and hand-offs
+ * @param nodeId the peer's node id
+ * @param raftEndpoint {@code host:port} for Raft messages
+ * @param bulkEndpoint {@code host:port} for snapshots and shard migrations
  */
 public record Peer(int nodeId, String raftEndpoint, String bulkEndpoint) {
-    /**
-     * Returns a peer that listens for everything at one endpoint.
-     *
-     * @param nodeId   node
-     * @param endpoint host:port
-     * @return the peer
-     */
+    /** Creates a peer that uses one {@code host:port} endpoint for all streams. */
     public static Peer of(int nodeId, String endpoint) {
         return new Peer(nodeId, endpoint, endpoint);
     }

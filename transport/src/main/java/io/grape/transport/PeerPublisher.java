@@ -16,11 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One exclusive publication to one node on one stream: from a node to its peer, or from a client to a node.
+ * Manages an exclusive publication to one node on one stream. Used by both nodes and clients.
  *
- * <p>One thread. Opening never blocks it: until the driver has made the publication, offers are NOT_CONNECTED. A
- * publication that is closed, failed or at the end of its positions is opened anew, at most once a second after a
- * failure. What was accepted may still be lost when the link is cut; the sender above must be able to send again.
+ * <p>The publication is added asynchronously, and offers return {@code NOT_CONNECTED} until it is connected. It is
+ * re-created if it closes or reaches its maximum position; a failed registration is retried after one second.
+ * Accepted messages can still be lost if the connection breaks, so callers must be able to resend.
+ *
+ * <p>Not thread-safe.
  */
 public final class PeerPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPublisher.class);
@@ -42,10 +44,10 @@ public final class PeerPublisher implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param driver           not closed here
-     * @param channelOfAttempt channel for the first, second ... opening; the same one in practice
-     * @param streamId         stream
-     * @param clock            monotonic
+     * @param driver media driver; not closed by this publisher
+     * @param channelOfAttempt maps the zero-based registration attempt to a channel URI; constant except in tests
+     * @param streamId Aeron stream id
+     * @param clock monotonic clock
      */
     public PeerPublisher(DriverHandle driver, IntFunction<String> channelOfAttempt, int streamId, NanoClock clock) {
         this.driver = driver;
@@ -57,12 +59,12 @@ public final class PeerPublisher implements AutoCloseable {
     }
 
     /**
-     * Offers one message.
+     * Offers a message without blocking.
      *
-     * @param buffer holds the message
-     * @param offset of its first byte
-     * @param length of the message in bytes
-     * @return what became of it
+     * @param buffer buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @return the outcome of the offer
      */
     @HotPath
     public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
@@ -78,7 +80,7 @@ public final class PeerPublisher implements AutoCloseable {
         }
         SendOutcome outcome = SendOutcome.of(current.offer(buffer, offset, length));
         if (outcome == SendOutcome.ADMIN_ACTION) {
-            // The term ended before this message, and the offer has begun the next one: nobody else writes here.
+            // The offer rotated the term. The publication is exclusive, so one retry is enough.
             outcome = SendOutcome.of(current.offer(buffer, offset, length));
         }
         if (outcome == SendOutcome.CLOSED || outcome == SendOutcome.MAX_POSITION_EXCEEDED) {
@@ -88,7 +90,7 @@ public final class PeerPublisher implements AutoCloseable {
     }
 
     private void forget(ExclusivePublication finished) {
-        LOG.info("reopening a publication channel={} streamId={}", finished.channel(), streamId);
+        LOG.info("Reopening publication: channel={} streamId={}", finished.channel(), streamId);
         finished.close();
         publication = null;
         registrationId = NULL_REGISTRATION_ID;
@@ -111,54 +113,57 @@ public final class PeerPublisher implements AutoCloseable {
         } catch (AeronException refused) {
             registrationId = NULL_REGISTRATION_ID;
             notBeforeNs = nowNs + REOPEN_DELAY_NS;
-            LOG.warn("no publication yet streamId={}: {}", streamId, refused.getMessage());
+            LOG.warn("Failed to add publication, will retry: streamId={} error={}", streamId, refused.getMessage());
         }
         return publication;
     }
 
-    /** Returns whether the peer listens, as far as is known. */
+    /** Returns whether the publication has a connected subscriber. */
     public boolean isConnected() {
         ExclusivePublication current = publication;
         return current != null && current.isConnected();
     }
 
-    /** Returns how often the peer's host has answered that nobody listens; it may begin at 0 again with a new publication. */
+    /**
+     * Returns the number of ICMP port unreachable errors from the peer. May reset when the publication is re-created.
+     */
     @HotPath
     public long refusals() {
         return refusals.getAsLong();
     }
 
-    /** Returns the bytes that were accepted and have not left yet; 0 while the peer does not listen. */
+    /** Returns the number of bytes accepted but not yet sent, or 0 if not connected. */
     @HotPath
     public long backlogBytes() {
         ExclusivePublication current = publication;
         if (current == null || !current.isConnected()) {
             return 0;
         }
-        // An external driver may take less than the usual half of a term, and does not say so.
+        // Infer the window length: an external driver may use less than the default half term, and does not expose the
+        // setting.
         long window = current.availableWindow();
         widestWindow = Math.max(widestWindow, window);
         return widestWindow - window;
     }
 
-    /** Returns the longest message that can be sent, bytes; 0 until the driver has made the publication. */
+    /** Returns the maximum message length in bytes, or 0 until the publication is registered. */
     public int maxMessageLength() {
         ExclusivePublication current = publication;
         return current == null ? 0 : current.maxMessageLength();
     }
 
-    /** Returns the Aeron session of the publication, or {@link PeerGuard#NO_SESSION} until the driver has made it. */
+    /** Returns the Aeron session id, or {@link PeerGuard#NO_SESSION} until the publication is registered. */
     int sessionId() {
         ExclusivePublication current = publication;
         return current == null ? PeerGuard.NO_SESSION : current.sessionId();
     }
 
-    /** Returns the offers by outcome; any thread. */
+    /** Returns the offer counters. Thread-safe. */
     public OutcomeCounters counters() {
         return counters;
     }
 
-    /** Returns how often a publication was asked for. */
+    /** Returns the number of registration attempts. */
     int openCount() {
         return openCount;
     }

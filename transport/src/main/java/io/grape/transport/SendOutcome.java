@@ -3,24 +3,24 @@ package io.grape.transport;
 import io.aeron.Publication;
 import io.grape.platform.HotPath;
 
-/** What became of one offer; every sender looks at it. SENT means accepted here, never delivered there. */
+/** The result of an offer, which callers must check. {@link #SENT} does not imply delivery. */
 public enum SendOutcome {
-    /** Accepted into the term buffer. */
+    /** The message was appended to the term buffer. */
     SENT(0),
-    /** The receiver is behind; offer again later. */
+    /** The publication is back pressured; retry later. */
     BACK_PRESSURED(1),
-    /** Nobody listens yet, or not any more. */
+    /** No subscriber is connected. */
     NOT_CONNECTED(2),
-    /** A term is being rotated; offer again at once. */
+    /** The term is being rotated; retry immediately. */
     ADMIN_ACTION(3),
-    /** The publication is closed or could not be made. */
+    /** The publication is closed or could not be created. */
     CLOSED(4),
-    /** The stream has used up its position; it is opened anew. */
+    /** The publication has reached its maximum position and must be re-created. */
     MAX_POSITION_EXCEEDED(5),
-    /** Longer than an eighth of the term; it can never be sent on this stream. */
+    /** The message exceeds the stream's maximum message length, one eighth of the term length. */
     TOO_LONG(6);
 
-    /** How many outcomes there are. */
+    /** Number of outcomes. */
     static final int COUNT = 7;
 
     private final int slot;
@@ -29,17 +29,12 @@ public enum SendOutcome {
         this.slot = slot;
     }
 
-    /** Returns where this outcome is counted, 0 to {@code COUNT - 1}. */
+    /** Returns this outcome's counter index, from 0 to {@code COUNT - 1}. */
     int slot() {
         return slot;
     }
 
-    /**
-     * Returns the outcome of an offer to an Aeron publication.
-     *
-     * @param position what {@code offer} returned
-     * @return the outcome
-     */
+    /** Converts the return value of {@code Publication.offer} to an outcome. */
     @HotPath
     static SendOutcome of(long position) {
         if (position >= 0) {
@@ -60,7 +55,7 @@ public enum SendOutcome {
         return CLOSED;
     }
 
-    /** Returns whether the same offer may succeed a moment later. */
+    /** Returns whether the failure is transient, so that a retry may soon succeed. */
     public boolean isTransient() {
         return this == BACK_PRESSURED || this == ADMIN_ACTION;
     }

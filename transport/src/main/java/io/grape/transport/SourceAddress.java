@@ -11,8 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The address of this machine as others see it: the one that its routes give to a datagram for them (RFC 1122, section 3.3.4.3). Nothing is sent to
- * find it. Any thread that may wait for a name to be looked up.
+ * Finds the local address that the routing table selects for a destination (RFC 1122, section 3.3.4.3), without
+ * sending any packets.
+ *
+ * <p>Thread-safe. May block on a DNS lookup.
  */
 public final class SourceAddress {
     private static final Logger LOG = LoggerFactory.getLogger(SourceAddress.class);
@@ -20,9 +22,10 @@ public final class SourceAddress {
     private SourceAddress() {}
 
     /**
-     * Returns the host on which to listen for answers, as it stands in an endpoint.
+     * Returns the local host on which to receive responses, formatted for use in an endpoint.
      *
-     * @param endpoints host:port; the first that has a route, and not by loopback, decides. Without one it is {@code localhost}
+     * @param endpoints remote {@code host:port} endpoints
+     * @return the source address for the first routable non-loopback endpoint, or {@code localhost} if there is none
      */
     public static String towards(List<String> endpoints) {
         for (String endpoint : endpoints) {
@@ -33,7 +36,7 @@ public final class SourceAddress {
                 }
             } catch (GrapeException | IOException noWay) {
                 Throwable cause = noWay.getCause() == null ? noWay : noWay.getCause();
-                LOG.warn("no way to a node endpoint={} text=\"{}\"", endpoint, cause.getMessage());
+                LOG.warn("No route to node: endpoint={} error=\"{}\"", endpoint, cause.getMessage());
             }
         }
         return "localhost";

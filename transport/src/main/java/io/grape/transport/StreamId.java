@@ -1,14 +1,16 @@
 package io.grape.transport;
 
-/** The Aeron streams that share a node's endpoint; separate, so that bulk data never stands before a heartbeat. */
+/**
+ * Ids of a node's Aeron streams. Separate streams prevent bulk data from causing head-of-line blocking of heartbeats.
+ */
 public final class StreamId {
-    /** Requests of clients to a node. */
+    /** Client requests. */
     public static final int INGRESS = 1;
-    /** Replies of a node to a client, unless the client asked for another stream. */
+    /** Default stream for responses to clients. */
     public static final int EGRESS = 2;
     /** Raft messages between nodes. */
     public static final int RAFT = 3;
-    /** Snapshots and hand-offs between nodes. */
+    /** Snapshots and shard migrations between nodes. */
     public static final int BULK = 4;
 
     private StreamId() {}

@@ -8,22 +8,23 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Where a node listens, whom it sends to, and how much memory its streams take.
+ * Endpoints, peers and buffer sizes of a node's transport.
  *
- * <p>A stream's longest message is an eighth of its term, and it takes three terms at each end: the defaults carry
- * requests of 256 KiB and appends of 512 KiB and take about 24 MiB for each peer and 12 MiB for each client.
+ * <p>Each stream uses three term buffers at each end, and its maximum message length is one eighth of the term
+ * length. The defaults allow 256 KiB requests and 512 KiB Raft messages, and use about 24 MiB per peer and 12 MiB per
+ * client.
  *
- * @param nodeId             this node
- * @param endpoint           host:port that clients send to, and peers too unless they are told otherwise
- * @param raftEndpoint       host:port that peers send Raft messages to; mostly the same
- * @param bulkEndpoint       host:port that peers send snapshots to; mostly the same
- * @param peers              the other nodes
- * @param driver             the media driver
- * @param peerTermLength     term of the streams to peers, bytes; a power of two
- * @param egressTermLength   term of the streams to clients, bytes; a power of two
- * @param maxMessageLength   longest request that is accepted, bytes
- * @param ipcIngress         serve clients of the same driver over shared memory too
- * @param faults             what goes wrong on the Raft stream on purpose
+ * @param nodeId local node id
+ * @param endpoint {@code host:port} for client requests
+ * @param raftEndpoint {@code host:port} for Raft messages; usually the same as {@code endpoint}
+ * @param bulkEndpoint {@code host:port} for snapshots; usually the same as {@code endpoint}
+ * @param peers the other nodes in the cluster
+ * @param driver media driver settings
+ * @param peerTermLength term length of peer streams in bytes; a power of two
+ * @param egressTermLength term length of egress streams in bytes; a power of two
+ * @param maxMessageLength maximum request length in bytes
+ * @param ipcIngress whether to accept IPC clients that share the media driver
+ * @param faults faults to inject on the Raft stream
  */
 public record TransportConfig(
         int nodeId,
@@ -37,13 +38,13 @@ public record TransportConfig(
         int maxMessageLength,
         boolean ipcIngress,
         LinkFaults faults) {
-    /** Carries appends of 256 KiB with their headers, with room for half of it more. */
+    /** Allows messages of 512 KiB, enough for a 256 KiB append and its headers. */
     public static final int DEFAULT_PEER_TERM_LENGTH = 4 * 1024 * 1024;
 
-    /** Carries replies of 256 KiB. */
+    /** Allows responses of up to 256 KiB. */
     public static final int DEFAULT_EGRESS_TERM_LENGTH = 2 * 1024 * 1024;
 
-    /** Longest request by default. */
+    /** Default maximum request length in bytes. */
     public static final int DEFAULT_MAX_MESSAGE_LENGTH = 256 * 1024;
 
     private static final int MIN_TERM_LENGTH = 64 * 1024;
@@ -51,7 +52,7 @@ public record TransportConfig(
     private static final int MIN_MESSAGE_LENGTH = 1024;
     private static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
-    /** Refuses what cannot work, naming the key. */
+    /** Validates the settings. Error messages start with the name of the invalid setting. */
     public TransportConfig {
         peers = List.copyOf(peers);
         checkEndpoint("endpoint", endpoint);
@@ -61,29 +62,28 @@ public record TransportConfig(
             checkEndpoint("peers." + peer.nodeId(), peer.raftEndpoint());
             checkEndpoint("peers." + peer.nodeId(), peer.bulkEndpoint());
             if (peer.nodeId() == nodeId) {
-                throw invalid("peers", "node " + nodeId + " is this node itself");
+                throw invalid("peers", "must not include the local node " + nodeId);
             }
         }
         if (peers.stream().map(Peer::nodeId).distinct().count() != peers.size()) {
-            throw invalid("peers", "a node id stands there twice");
+            throw invalid("peers", "node ids must be unique");
         }
         checkTermLength("peerTermLength", peerTermLength);
         checkTermLength("egressTermLength", egressTermLength);
         if (maxMessageLength < MIN_MESSAGE_LENGTH || maxMessageLength > MAX_MESSAGE_LENGTH) {
             throw invalid(
                     "maxMessageLength",
-                    "must be " + MIN_MESSAGE_LENGTH + " to " + MAX_MESSAGE_LENGTH + " bytes, not " + maxMessageLength);
+                    "must be between " + MIN_MESSAGE_LENGTH + " and " + MAX_MESSAGE_LENGTH + " bytes, but was " + maxMessageLength);
         }
         Objects.requireNonNull(faults, "faults");
     }
 
     /**
-     * Returns a configuration with every default.
+     * Creates a configuration with default settings.
      *
-     * @param nodeId   this node
-     * @param endpoint host:port for all streams
-     * @param peers    the other nodes
-     * @return the configuration
+     * @param nodeId local node id
+     * @param endpoint {@code host:port} for all streams
+     * @param peers the other nodes in the cluster
      */
     public static TransportConfig of(int nodeId, String endpoint, List<Peer> peers) {
         return new TransportConfig(
@@ -119,7 +119,7 @@ public record TransportConfig(
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, key + ": " + text);
     }
 
-    /** Returns this with another driver. */
+    /** Returns a copy with the given media driver settings. */
     public TransportConfig withDriver(DriverConfig value) {
         return new TransportConfig(
                 nodeId,
@@ -135,7 +135,7 @@ public record TransportConfig(
                 faults);
     }
 
-    /** Returns this with other endpoints for Raft messages and for bulk data. */
+    /** Returns a copy with the given Raft and bulk endpoints. */
     public TransportConfig withPeerEndpoints(String raft, String bulk) {
         return new TransportConfig(
                 nodeId,
@@ -151,7 +151,7 @@ public record TransportConfig(
                 faults);
     }
 
-    /** Returns this with other lengths of terms and messages. */
+    /** Returns a copy with the given term lengths and maximum request length. */
     public TransportConfig withLengths(int peerTerm, int egressTerm, int maxMessage) {
         return new TransportConfig(
                 nodeId,
@@ -167,7 +167,7 @@ public record TransportConfig(
                 faults);
     }
 
-    /** Returns this with or without clients over shared memory. */
+    /** Returns a copy with IPC ingress enabled or disabled. */
     public TransportConfig withIpcIngress(boolean value) {
         return new TransportConfig(
                 nodeId,
@@ -183,7 +183,7 @@ public record TransportConfig(
                 faults);
     }
 
-    /** Returns this with other faults. */
+    /** Returns a copy that injects the given faults. */
     public TransportConfig withFaults(LinkFaults value) {
         return new TransportConfig(
                 nodeId,

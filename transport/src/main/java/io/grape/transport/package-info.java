@@ -1,8 +1,9 @@
 /**
- * Aeron: one endpoint a node, streams for clients, replies, Raft and bulk data, and what can go wrong with each offer.
+ * Aeron messaging between nodes and clients, over separate ingress, egress, Raft and bulk streams.
  *
- * <p>Adapters bring messages in and are polled by one agent thread; publishers take messages out and say what became
- * of every offer. The package knows bytes, channels and peers; it never looks into a message.
+ * <p>Adapters receive messages and are polled by a single agent thread. Publishers send messages and report the
+ * outcome of each offer. Message contents are opaque to this package. Start reading at
+ * {@link io.grape.transport.NodeTransport}.
  */
 @NullMarked
 package io.grape.transport;

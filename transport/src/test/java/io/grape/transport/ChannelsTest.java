@@ -84,7 +84,7 @@ class ChannelsTest {
         assertThat(Channels.resolve("127.0.0.1:4000").getPort()).isEqualTo(4000);
         assertThatThrownBy(() -> Channels.resolve("localhost")).hasMessageContaining("'localhost' is not host:port");
         assertThatThrownBy(() -> Channels.resolve("no such host.invalid:4000"))
-                .hasMessageContaining("is not known")
+                .hasMessageContaining("cannot resolve the host")
                 .isInstanceOf(GrapeException.class);
     }
 }

@@ -17,7 +17,7 @@ class ClientRoomTest {
         room.take();
         room.take();
         assertThatThrownBy(room::take)
-                .hasMessageContaining("30 MiB free, and 2 clients and one more may need 36")
+                .hasMessageContaining("30 MiB free, but 2 existing clients plus this one need up to 36 MiB")
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMORY_LIMIT));
         room.giveBack();

@@ -25,7 +25,7 @@ class FreePortsTest {
         }
     }
 
-    /** By chance alone some twenty of these would come twice. */
+    /** Without reservation, about 20 of these 1,000 random ports would be duplicates. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void aPortIsNotFoundAgainWhileItsNodeMayBeStarting() throws IOException {

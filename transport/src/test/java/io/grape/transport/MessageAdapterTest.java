@@ -132,7 +132,7 @@ class MessageAdapterTest {
                     return received.size() == 2 && adapter.senderCount() == 2;
                 });
                 leaving.close();
-                Polling.until("one departure", () -> {
+                Polling.until("image unavailable", () -> {
                     adapter.poll(this::collect, 10);
                     return !departed.isEmpty();
                 });
@@ -160,7 +160,7 @@ class MessageAdapterTest {
             leaving.close();
             try (ExclusivePublication coming = aeron().addExclusivePublication(IPC, streamId)) {
                 Polling.until(
-                        "the one in place of the other",
+                        "image replaced",
                         () -> adapter.senderCount() == 1 && subscription.imageBySessionId(coming.sessionId()) != null);
                 adapter.poll(this::collect, 10);
                 assertThat(departed).containsExactly(leaver);

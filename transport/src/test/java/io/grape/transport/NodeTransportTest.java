@@ -52,7 +52,7 @@ class NodeTransportTest {
             Polling.until("raft to 2", () -> one.sendToPeer(2, buffer, 0, put("vote")) == SendOutcome.SENT);
             Polling.until("raft to 1", () -> two.sendToPeer(1, buffer, 0, put("granted")) == SendOutcome.SENT);
             Polling.until("bulk to 2", () -> one.sendBulkToPeer(2, buffer, 0, put("chunk")) == SendOutcome.SENT);
-            Polling.until("all three", () -> {
+            Polling.until("all messages received", () -> {
                 two.pollRaft(collector("two raft"), 10);
                 two.pollBulk(collector("two bulk"), 10);
                 one.pollRaft(collector("one raft"), 10);
@@ -78,7 +78,7 @@ class NodeTransportTest {
         try (NodeTransport two = NodeTransport.open(config(2, listening));
                 NodeTransport one =
                         NodeTransport.open(config.withDriver(config.driver().withThreads(threads)))) {
-            Polling.until("refusals of 3, and a message that 2 has taken", () -> {
+            Polling.until("node 3 unreachable and message received by node 2", () -> {
                 one.doSendWork();
                 one.sendToPeer(2, buffer, 0, put("knock"));
                 one.sendToPeer(3, buffer, 0, put("knock"));
@@ -98,7 +98,7 @@ class NodeTransportTest {
             for (int life = 0; life < 2; life++) {
                 received.clear();
                 try (NodeTransport two = NodeTransport.open(config(2, second, Peer.of(1, first)))) {
-                    Polling.until("heard", () -> {
+                    Polling.until("message received", () -> {
                         one.sendToPeer(2, buffer, 0, put("hello"));
                         two.pollRaft(collector("two"), 10);
                         return !received.isEmpty();
@@ -132,7 +132,7 @@ class NodeTransportTest {
                 return !received.isEmpty();
             });
             EgressPublisher egress = node.openEgress(replies.tryResolveChannelEndpointPort(), StreamId.EGRESS);
-            Polling.until("answered", () -> egress.offer(buffer, 0, put("found")) == SendOutcome.SENT);
+            Polling.until("response sent", () -> egress.offer(buffer, 0, put("found")) == SendOutcome.SENT);
             assertThat(egress.isConnected()).isTrue();
             assertThat(egress.offer(buffer, 0, TERM / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
             Polling.until(
@@ -144,7 +144,7 @@ class NodeTransportTest {
                             > 0);
             assertThat(received).containsExactly("node search", "client found");
             requests.close();
-            Polling.until("departure", () -> {
+            Polling.until("client disconnected", () -> {
                 node.pollIngress(collector("node"), 10);
                 return !departed.isEmpty();
             });
@@ -251,13 +251,13 @@ class NodeTransportTest {
         try (NodeTransport node = NodeTransport.open(config)) {
             assertThat(node.doSendWork()).isZero();
             driver.close();
-            Polling.until("the loss is noticed", node::isFailed);
+            Polling.until("driver loss detected", node::isFailed);
             assertThatThrownBy(node::doSendWork)
                     .isInstanceOfSatisfying(
                             FaultException.class,
                             e -> assertThat(e.severity()).isEqualTo(FaultException.Severity.FAIL_NODE))
                     .hasMessageContaining(driver.directory().toString())
-                    .hasMessageContaining("start the node");
+                    .hasMessageContaining("restart the node");
         }
     }
 
@@ -280,7 +280,7 @@ class NodeTransportTest {
             nowNs[0] = 1;
             assertThat(one.doSendWork()).isEqualTo(1);
             assertThat(two.doSendWork()).isZero();
-            Polling.until("both others", () -> {
+            Polling.until("both remaining messages received", () -> {
                 two.pollRaft(collector("two"), 10);
                 return received.size() == 2;
             });

@@ -39,7 +39,7 @@ class PeerPublisherTest {
         try (PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             assertThat(publisher.offer(MESSAGE, 0, 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
             assertThat(publisher.isConnected()).isFalse();
-            Polling.until("made", () -> {
+            Polling.until("publication registered", () -> {
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.maxMessageLength() > 0;
             });
@@ -59,7 +59,7 @@ class PeerPublisherTest {
     void messageAboveAnEighthOfTheTermIsTooLongAndNoneIsCutShort() {
         String channel = Channels.send(Polling.freeEndpoint(), TERM);
         try (PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
-            Polling.until("made", () -> {
+            Polling.until("publication registered", () -> {
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.maxMessageLength() == TERM / 8;
             });
@@ -74,7 +74,7 @@ class PeerPublisherTest {
         try (Subscription slow = aeron().addSubscription(channel, 31);
                 PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 31, System::nanoTime)) {
             Polling.until("back-pressure", () -> publisher.offer(MESSAGE, 0, 4096) == SendOutcome.BACK_PRESSURED);
-            Polling.until("sent once it reads", () -> {
+            Polling.until("back pressure released", () -> {
                 slow.poll((buffer, offset, length, header) -> {}, 100);
                 return publisher.offer(MESSAGE, 0, 4096) == SendOutcome.SENT;
             });
@@ -87,11 +87,11 @@ class PeerPublisherTest {
         try (Subscription slow = aeron().addSubscription(channel, 3);
                 PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             assertThat(publisher.backlogBytes()).isZero();
-            Polling.until("a backlog", () -> {
+            Polling.until("backlog accumulated", () -> {
                 publisher.offer(MESSAGE, 0, 1024);
                 return publisher.backlogBytes() > TERM / 4;
             });
-            Polling.until("none once it reads", () -> {
+            Polling.until("backlog drained", () -> {
                 slow.poll((buffer, offset, length, header) -> {}, 100);
                 return publisher.backlogBytes() == 0;
             });
@@ -120,11 +120,11 @@ class PeerPublisherTest {
         try (Subscription peer = aeron().addSubscription("aeron:ipc", 32);
                 PeerPublisher publisher = new PeerPublisher(
                         driver, attempt -> attempt == 0 ? nearlyUsedUp : fresh, 32, System::nanoTime)) {
-            Polling.until("end of positions", () -> {
+            Polling.until("maximum position reached", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return publisher.offer(MESSAGE, 0, 1000) == SendOutcome.MAX_POSITION_EXCEEDED;
             });
-            Polling.until("sent on a new one", () -> {
+            Polling.until("sent on new publication", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return publisher.offer(MESSAGE, 0, 1000) == SendOutcome.SENT;
             });
@@ -138,15 +138,14 @@ class PeerPublisherTest {
     void channelThatIsRefusedIsTriedAgainAfterASecondAndNotBefore() {
         try (PeerPublisher publisher =
                 new PeerPublisher(driver, attempt -> "aeron:udp?endpoint=localhost:1|mtu=7", 33, () -> nowNs)) {
-            Polling.until("first refusal", () -> {
+            Polling.until("first registration attempt", () -> {
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.offer(MESSAGE, 0, 8) == SendOutcome.NOT_CONNECTED
                         && publisher.counters().get(SendOutcome.NOT_CONNECTED) > 50;
             });
             assertThat(publisher.openCount()).isEqualTo(1);
-            // The refusal arrives when the driver gets to it; the second begins there, so the clock must go on until
-            // then.
-            Polling.until("second try", () -> {
+            // The retry delay starts when the driver reports the failure, so keep advancing the clock.
+            Polling.until("second registration attempt", () -> {
                 nowNs += TimeUnit.MILLISECONDS.toNanos(100);
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.openCount() == 2;

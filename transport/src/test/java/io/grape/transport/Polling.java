@@ -8,35 +8,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for conditions, and finds free ports. */
+/** Test helpers for awaiting conditions and allocating endpoints. */
 public final class Polling {
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private Polling() {}
 
-    /** Evaluates the condition until it holds; fails after half a minute. */
+    /** Polls until the condition is true, failing after 30 seconds. */
     public static void until(String what, BooleanSupplier condition) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - startNs > LIMIT_NS) {
-                throw new AssertionError("still not so after 30 s: " + what);
+                throw new AssertionError("timed out after 30 s waiting for: " + what);
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
-    /** Subscribes at a port that the system chooses, and drives the driver until that is known. */
+    /** Subscribes on an ephemeral port and runs the driver until the port is bound. */
     public static Subscription listening(DriverHandle driver, int streamId) {
         Subscription in = driver.aeron().addSubscription(Channels.listen("localhost:0"), streamId);
-        until("a port", () -> {
+        until("port bound", () -> {
             driver.doWork();
             return in.resolvedEndpoint() != null;
         });
         return in;
     }
 
-    /** Returns "localhost:port" of a port that was free a moment ago. */
+    /** Returns a {@code localhost:port} endpoint with a free port. */
     public static String freeEndpoint() {
         try {
             return "localhost:" + FreePorts.find(1).getFirst();

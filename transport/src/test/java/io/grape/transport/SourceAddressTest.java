@@ -24,7 +24,7 @@ class SourceAddressTest {
                 .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
                 .map(InetAddress::getHostAddress)
                 .findFirst()
-                .orElseGet(() -> abort("this machine has only loopback"));
+                .orElseGet(() -> abort("no non-loopback IPv4 interface"));
 
         assertThat(SourceAddress.towards(List.of("localhost:1", "no port", own + ":1")))
                 .isEqualTo(own);

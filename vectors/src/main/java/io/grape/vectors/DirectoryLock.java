@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Holds a directory for one store; a second one, in this process or another, is refused. */
+/** An exclusive lock on a store directory. Prevents a second store, in this or another process, from opening it. */
 final class DirectoryLock implements AutoCloseable {
     private final Path directory;
     private final ExclusiveFile file;

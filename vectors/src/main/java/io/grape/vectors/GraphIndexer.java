@@ -8,19 +8,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links the rows of a store into its graph, in the order in which they were appended, and takes dead ones out.
+ * Inserts the rows of a store into its graph in append order, and removes the nodes of deleted rows.
  *
- * <p>{@link #buildWork} is called again and again by one thread, which may be any but the one that writes, because
- * linking a row takes a fraction of a millisecond. Searches cover what is linked by the graph and the rest by a scan, so
- * they are right whether the indexer keeps up or not. A row is linked as of the operation that appended it, and sweeps take
- * out what is dead as of operations whose numbers follow from the rows: so the graph does not depend on when the indexer gets its turns.
- * {@link #newHelper} gives further threads a part of the linking; then the edges depend on the order in which they get to it.
+ * <p>A single indexing thread calls {@link #buildWork} repeatedly. It should not be the writer thread, because each
+ * insertion takes a fraction of a millisecond. Searches use the graph for indexed rows and scan the rest, so they
+ * stay correct when indexing falls behind.
+ *
+ * <p>Each row is inserted as of the sequence number that appended it, and graph maintenance removes nodes as of
+ * sequence numbers derived from the rows. The graph therefore does not depend on when the indexer is scheduled. With
+ * additional threads ({@link #newHelper}), the edges depend on how the threads interleave.
  */
 public final class GraphIndexer implements AutoCloseable {
-    /** Rows that are coded at most before some are linked: more than can arrive meanwhile. */
+    /** Maximum rows quantized between insertion batches. Exceeds the number of rows that can arrive in that time. */
     private static final int CODED_ROWS = 1 << 10;
 
-    /** Rows that a search may compare one by one and still count as fast; and links after which it counts as practised. */
+    /**
+     * Maximum rows that a search may score exactly and still count as fast. Also the number of insertions after which
+     * graph search counts as warmed up.
+     */
     private static final int FEW_ROWS = 1 << 10;
 
     private final PointStore store;
@@ -30,7 +35,7 @@ public final class GraphIndexer implements AutoCloseable {
     private final Linker linker;
     private final @Nullable GraphSweep sweep;
 
-    /** Opens a graph while its store cannot be closed, and makes what fills it. */
+    /** Opens a graph and creates its indexer. Holds a reader pin so that the store cannot be unmapped meanwhile. */
     static GraphIndexer open(PointStore store, Supplier<StoreGraph> opening) {
         ReaderPins.Pin pin = store.pins().newPin();
         try {
@@ -54,7 +59,7 @@ public final class GraphIndexer implements AutoCloseable {
         this.sweep = sweeps ? graph.newSweep(linker) : null;
     }
 
-    /** An indexer for one more thread, which only links. Close it before this one. */
+    /** Creates an insert-only indexer for an additional thread. It must be closed before this indexer. */
     public GraphIndexer newHelper() {
         return new GraphIndexer(store, searched, false);
     }
@@ -64,8 +69,8 @@ public final class GraphIndexer implements AutoCloseable {
      * {@code limit} nodes if graph maintenance is due. The pages of a reopened graph are verified first.
      *
      * @return the number of rows and nodes processed; 0 if there was no work
-     * @throws io.grape.vectors.model.VectorsException BUDGET_EXCEEDED, DISK_FULL: the graph stays as it is, and searches
-     *     scan what it lacks; STORE_CLOSED
+     * @throws io.grape.vectors.model.VectorsException with BUDGET_EXCEEDED or DISK_FULL if the graph cannot grow, in
+     *     which case it is unchanged and searches scan the unindexed rows; with STORE_CLOSED if the store is closed
      */
     public int buildWork(int limit) {
         store.enter(pin);
@@ -88,9 +93,9 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /**
-     * Codes rows that wait where many do, and does nothing else of {@link #buildWork}. Not for a helper.
+     * Runs only the quantization step of {@link #buildWork}. Must not be called on a worker indexer.
      *
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public void codeTail() {
         store.enter(pin);
@@ -102,11 +107,13 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /**
-     * Makes the graph durable as it is now, for a node whose store is not checkpointed by {@link PointStore#checkpoint}. The
-     * store may be opened at an earlier state later: rows that had died in between are compared one by one then, until they are linked
-     * again or the log has been replayed to here and they are dead. The thread that builds.
+     * Makes the current graph durable, for callers that do not use {@link PointStore#checkpoint}. Indexing thread
+     * only.
      *
-     * @throws io.grape.vectors.model.VectorsException IO_FAILED, STORE_CLOSED
+     * <p>The store may later be reopened at an earlier state, which revives rows that the graph has already removed.
+     * Searches score those rows exactly until they are reinserted or log replay deletes them again.
+     *
+     * @throws io.grape.vectors.model.VectorsException with IO_FAILED or STORE_CLOSED
      */
     public void checkpoint() {
         store.enter(pin);
@@ -118,22 +125,23 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /**
-     * Rows that searches compare one by one: appended but not linked yet, or lost by a process that died. Any thread; not a
-     * snapshot.
+     * Returns the approximate number of rows that searches must scan: unindexed rows plus nodes left unreachable by a
+     * crash. Thread-safe.
      */
     public long backlog() {
         return Math.max(0, store.rows().rowCount() - graph.indexedAcquire())
                 + graph.lostAcquire().count();
     }
 
-    /** Has a long tail coded although nobody has searched yet. Any thread. */
+    /** Enables quantization of a large indexing backlog before the first search arrives. Thread-safe. */
     public void expectSearches() {
         searched.tail().searched();
     }
 
     /**
-     * Returns whether a search would be about as fast as later ones: the graph's pages were read, and it compares few
-     * rows one by one. Many may still wait to be linked, if they have codes. The thread that builds; not for a helper.
+     * Returns whether searches would run at about steady-state speed: the graph's pages have been loaded and few rows
+     * need exact scoring. A large backlog is acceptable if it is quantized. Indexing thread only; must not be called
+     * on a worker indexer.
      */
     public boolean isReadyForSearches() {
         if (sweep != null && sweep.isOpening()) {
@@ -144,27 +152,27 @@ public final class GraphIndexer implements AutoCloseable {
         return backlog() - coded <= FEW_ROWS;
     }
 
-    /** Returns whether a long tail was searched since this was asked last. The thread that builds. */
+    /** Returns whether a search has scanned a large indexing backlog since the previous call. Indexing thread only. */
     public boolean takeTailSearched() {
         return searched.tail().takeScanned();
     }
 
-    /** Whether the graph may differ from its last checkpoint. Any thread. */
+    /** Returns whether the graph may have changed since its last checkpoint. Thread-safe. */
     public boolean isChanged() {
         return graph.isChanged();
     }
 
-    /** Rows that searches find through the graph, dead ones included. Any thread; not a snapshot. */
+    /** Returns the number of rows covered by the graph, including deleted rows. Thread-safe; the value may be stale. */
     public long indexed() {
         return graph.indexedAcquire();
     }
 
-    /** Nodes of the graph. Any thread; not a snapshot. */
+    /** Returns the number of graph nodes. Thread-safe; the value may be stale. */
     public long nodes() {
         return graph.nodeCount();
     }
 
-    /** Gives up the place among the readers; the graph stays and is searched. */
+    /** Releases this indexer's reader pin and buffers. The graph remains searchable. */
     @Override
     public void close() {
         pin.close();

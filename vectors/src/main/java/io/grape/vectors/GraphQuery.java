@@ -8,22 +8,24 @@ import io.grape.vectors.unindexed.TailScan;
 import java.util.Arrays;
 
 /**
- * The graph's part of a search: rows near the query, nearest first by the graph's estimates, and the exact scores of the best
- * of them.
+ * Runs the approximate part of a search: collects candidates from the graph by estimated distance, then rescores the
+ * best of them at full precision.
  *
- * <p>Rows are scored exactly in the order of their estimates, until it is certain enough that none of those that follow belongs
- * to the k best: their estimates exceed the worst of these by more than {@value #ERRORS} times what estimates were seen to err. Where they
- * err by as much as they differ (a tight cluster far from the centre of all codes), that is the whole beam. Owned by one
- * thread, pinned while it searches.
+ * <p>Candidates are rescored in order of their estimates. Rescoring stops when the next estimate exceeds the current
+ * k-th best distance by more than {@value #ERRORS} times the root-mean-square estimation error observed so far. If
+ * the error is as large as the differences between candidates, as in a tight cluster far from the quantization
+ * centroid, all {@code ef} candidates are rescored.
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin during a search.
  */
 final class GraphQuery implements AutoCloseable {
-    /** Standard errors above the worst of the best from where on nothing is looked at. */
+    /** Rescoring stops at this many standard errors above the k-th best distance. */
     private static final float ERRORS = 3;
 
-    /** Rows that are scored in any case, to know the error. */
+    /** Minimum number of rows to rescore, needed to measure the estimation error. */
     private static final int LEAST = 8;
 
-    /** Rows whose memory is fetched before the first of them is scored. */
+    /** Number of rows prefetched as a batch before the first of them is scored. */
     private static final int ROWS_AHEAD = 16;
 
     private static final int FEW_ROWS_AHEAD = 4;
@@ -33,7 +35,7 @@ final class GraphQuery implements AutoCloseable {
     private final int dimension;
     private final TailScan tail;
     private long ahead;
-    /** Of what the last search of the graph found, how many places were fetched. */
+    /** Number of candidates from the last graph search that have been prefetched. */
     private int fetched;
 
     GraphQuery(StoreGraph graph, StoreRows rows) {
@@ -43,7 +45,7 @@ final class GraphQuery implements AutoCloseable {
         this.dimension = graph.graph().config().dimension();
     }
 
-    /** Rows that the next search covers; call it before the snapshot is taken. */
+    /** Starts a search and returns the number of indexed rows it covers. Call before taking the read snapshot. */
     @HotPath
     int begin() {
         int linked = searcher.begin();
@@ -51,19 +53,19 @@ final class GraphQuery implements AutoCloseable {
         return linked;
     }
 
-    /** Nodes that the graph has, dead ones included. */
+    /** Returns the number of graph nodes, including those of deleted rows. */
     @HotPath
     long nodeCount() {
         return searcher.nodeCount();
     }
 
     /**
-     * Searches, and offers visible rows that the parameters let through to a scan.
+     * Searches the graph and offers the visible candidates that pass the filters to the scorer.
      *
-     * @param query as the exact search has it: scaled to length 1 under cosine
-     * @param k best that the scan keeps
-     * @param nearest nodes that the graph has to find for them
-     * @return number of rows scored
+     * @param query query vector, normalized to unit length for cosine
+     * @param k number of results that the scorer keeps
+     * @param nearest number of candidates that the graph search must find
+     * @return the number of rows rescored
      */
     @HotPath
     int search(float[] query, int k, int nearest, int beam, RowScan scan, Segment[] segments, long snapshot) {
@@ -72,7 +74,7 @@ final class GraphQuery implements AutoCloseable {
         Arrays.fill(vector, dimension, vector.length, 0);
         searcher.prepare();
         int near = 0;
-        // Once as a rule. Whole beams, if too few of what was found may be returned.
+        // Usually one pass. If early termination left too few eligible candidates, repeat with the full ef.
         for (int needed = nearest; ; needed = beam) {
             near = searcher.search(beam, needed);
             fetched = 0;
@@ -101,7 +103,7 @@ final class GraphQuery implements AutoCloseable {
         return scored;
     }
 
-    /** Compares the rows that the graph has lost, if any, and that {@link #search} therefore left out. */
+    /** Scores the rows of unreachable nodes, which {@link #search} skips. */
     @HotPath
     void scanLost(RowScan scan, Segment[] segments, long snapshot) {
         LostNodes lost = searcher.lost();
@@ -121,10 +123,10 @@ final class GraphQuery implements AutoCloseable {
     }
 
     /**
-     * Compares the rows that are not linked: by their codes first, as far as they have any. After {@link #search}, and only then.
+     * Scores the unindexed rows, pruning by their quantized codes where available. Must follow {@link #search}.
      *
-     * @param linked rows below it were searched
-     * @param beam   of that search
+     * @param linked number of rows covered by the graph search
+     * @param beam candidate list size of the graph search
      */
     @HotPath
     void scanTail(int linked, int beam, RowScan scan, Segment[] segments, long snapshot) {
@@ -140,7 +142,7 @@ final class GraphQuery implements AutoCloseable {
         scan.scanRange(next, Integer.MAX_VALUE, segments, snapshot);
     }
 
-    /** Compares the rows that are picked and may be found. */
+    /** Scores the eligible unindexed rows that survived pruning. */
     @HotPath
     private void offerPicked(int count, RowScan scan, Segment[] segments, long snapshot) {
         for (int first = 0; first < count; first += ROWS_AHEAD) {
@@ -165,7 +167,7 @@ final class GraphQuery implements AutoCloseable {
         }
     }
 
-    /** Whether k of those found may be returned. */
+    /** Returns whether at least k candidates are visible and pass the filters. */
     @HotPath
     private boolean hasVisible(int k, int near, RowScan scan, Segment[] segments, long snapshot) {
         LostNodes lost = searcher.lost();
@@ -180,13 +182,16 @@ final class GraphQuery implements AutoCloseable {
         return visible >= k;
     }
 
-    /** Whether a gap is too wide for errors of a mean square. */
+    /** Returns whether a distance gap is too large to be explained by estimation error. */
     @HotPath
     private static boolean isBeyond(float gap, float squaredError) {
         return gap > 0 && gap * gap > ERRORS * ERRORS * squaredError;
     }
 
-    /** Fetches the rows of what was found from place {@code i} on, unless they are there: many at a time while they are needed. */
+    /**
+     * Prefetches a batch of candidates starting at index {@code i}, unless already done. Batches are smaller beyond
+     * the required count, because those rows may never be scored.
+     */
     @HotPath
     private void fetchFrom(int i, int needed, int near, Segment[] segments) {
         if (i < fetched) {
@@ -202,7 +207,7 @@ final class GraphQuery implements AutoCloseable {
         fetched = end;
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the sum of the prefetch reads so that the JIT cannot eliminate them. */
     long ahead() {
         return ahead;
     }

@@ -12,18 +12,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id map of a store, which may come later than its rows: it is derived from them, and searches do not need it.
+ * Loads the id map of a store, optionally in the background. The map is derived from the rows, and searches do not
+ * need it.
  *
- * <p>Whoever comes first makes it: the executor, or the writer when it needs it. Threads: {@link #map} and {@link #close}
- * are the writer's; {@link #ifReady} is for any.
+ * <p>The executor loads the map unless the writer needs it first, in which case the writer does. {@link #map} and
+ * {@link #close} are for the writer thread only; {@link #ifReady} is thread-safe.
  */
 final class IdMapLoading {
     private final AwaitedTask<IdMap> loading;
     private volatile @Nullable IdMap ready;
 
     /**
-     * @param opener   opens or rebuilds the map; while it runs nobody writes rows
-     * @param executor makes it when it gets to it; null to have it made before this returns
+     * Starts loading the map.
+     *
+     * @param opener opens or rebuilds the map; no rows are written while it runs
+     * @param executor runs the load in the background, or null to load synchronously
      */
     IdMapLoading(Supplier<IdMap> opener, @Nullable Executor executor) {
         loading = new AwaitedTask<>(() -> {
@@ -38,36 +41,39 @@ final class IdMapLoading {
         }
     }
 
-    /** Returns the map, and waits for it if need be. */
+    /** Returns the map, blocking until it is loaded. */
     @HotPath
     IdMap map() {
         IdMap map = ready;
         return map != null ? map : make();
     }
 
-    /** Returns the map, or null while it is being made. */
+    /** Returns the map, or null if it is still loading. */
     @HotPath
     @Nullable
     IdMap ifReady() {
         return ready;
     }
 
-    /** Points that the map is made for; 0 while it is being made. */
+    /** Returns the capacity of the map in entries, or 0 if it is still loading. */
     long entries() {
         IdMap map = ready;
         return map == null ? 0 : map.entries();
     }
 
-    /** Bytes of the larger maps that so many points would need; 0 while the first one is being made, which has room for more. */
+    /**
+     * Returns the additional file bytes needed to grow the map to the given number of points. Returns 0 while
+     * loading, because the initial map has spare capacity.
+     */
     long newFileBytes(long points) {
         IdMap map = ready;
         return map == null ? 0 : map.newFileBytes(points);
     }
 
-    /** Has the map closed if there is one. */
+    /** Cancels the load if it has not started; otherwise waits for it and closes the map. */
     void close(Consumer<IdMap> closing) {
         if (loading.withdraw()) {
-            // Never made: the executor had not come to it, and nobody has written. What vouches for the file stays.
+            // The map was never opened or modified, so its clean-shutdown marker remains valid.
             return;
         }
         try {
@@ -77,7 +83,7 @@ final class IdMapLoading {
             if (ready != null) {
                 throw e;
             }
-            // There is no map to close; whoever needed it was told why.
+            // The load failed, so there is nothing to close. Any caller that needed the map received the exception.
         }
     }
 
@@ -88,7 +94,7 @@ final class IdMapLoading {
             if (e.getCause() instanceof VectorsException known) {
                 throw known;
             }
-            throw new VectorsException(Reason.IO_FAILED, "the id map cannot be opened: " + e.getCause(), e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot open the id map: " + e.getCause(), e);
         }
     }
 }

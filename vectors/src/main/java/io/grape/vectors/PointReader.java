@@ -16,12 +16,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable look-up of single points by id.
+ * A reusable cursor that looks up points by id or iterates over them.
  *
- * <p>Owned by one thread at a time. Vector and payload are copied into buffers of the reader, which hold until its next
- * {@link #get}; so no reader can keep a file mapped, or look at one that no longer is. The vector is returned bit by bit
- * as it was put. A point that is being written right now may be found here an instant before a search finds it, never
- * after.
+ * <p>The vector and payload are copied into the reader's buffers and stay valid until the next {@link #get} or
+ * {@link #next}. A reader therefore never keeps a file mapped or accesses an unmapped one. Vectors are returned bit
+ * for bit as written. A concurrent write may become visible to a lookup slightly before it is visible to searches,
+ * but never later.
+ *
+ * <p>Not thread-safe.
  */
 public final class PointReader implements AutoCloseable {
     private static final long NO_MOMENT = -1;
@@ -51,10 +53,10 @@ public final class PointReader implements AutoCloseable {
     }
 
     /**
-     * Looks a point up.
+     * Looks up a point by id and, if it exists, makes it the current point.
      *
-     * @return whether there is one; the other methods speak of it then
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     * @return whether the point exists
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     @HotPath
     public boolean get(long idMost, long idLeast) {
@@ -75,7 +77,7 @@ public final class PointReader implements AutoCloseable {
         }
     }
 
-    /** Begins a visit of all points. */
+    /** Starts an iteration over all points. */
     public void rewind() {
         moment = NO_MOMENT;
         nextSegment = 0;
@@ -85,11 +87,12 @@ public final class PointReader implements AutoCloseable {
     }
 
     /**
-     * Begins a visit of the points of some lists, each of which is met as by {@link #rewind}. Rows that are in no list yet are visited as well:
-     * the filter of {@link #next(int, IdFilter)} has to know which points are meant.
+     * Starts an iteration over the selected lists of a row index, with the same guarantees as {@link #rewind}. Rows
+     * that the index does not cover yet are also visited, so the filter passed to {@link #next(int, IdFilter)} must
+     * select the same points.
      *
-     * @param of    of this reader's store
-     * @param which numbers of lists; not to be changed during the visit
+     * @param of row index of this reader's store
+     * @param which lists to iterate over; must not be modified during the iteration
      */
     public void rewindTo(RowLists of, BitSet which) {
         rewind();
@@ -102,7 +105,10 @@ public final class PointReader implements AutoCloseable {
         nextListed(of);
     }
 
-    /** Goes on to the next row of the lists that was in one when the visit began: those that came since are visited after them. */
+    /**
+     * Advances to the next row that was in a selected list when the iteration started. Newer rows are scanned
+     * afterwards.
+     */
     private void nextListed(RowLists of) {
         do {
             listedRow = listedRow == RowLists.END ? RowLists.END : of.before(listedRow);
@@ -117,30 +123,34 @@ public final class PointReader implements AutoCloseable {
         } while (listedRow >= unlisted);
     }
 
-    /** Begins a visit of all points as they are now, each exactly once, whatever is written meanwhile. */
+    /**
+     * Starts an iteration over a snapshot of all points. Each is returned exactly once, regardless of concurrent
+     * writes.
+     */
     public void rewindToNow() {
         rewind();
         moment = store.rows().publishedAcquire();
     }
 
     /**
-     * Goes on to the next live point, in no order that means anything. Each is as it is at this call: a point that is stored
-     * again meanwhile may be met twice, and one that lives throughout is met at least once.
+     * Advances to the next live point, in unspecified order. Unless the iteration uses a snapshot, it is weakly
+     * consistent: a point that exists throughout is returned at least once, and an overwritten point may be returned
+     * again.
      *
-     * @param maxRows rows that are looked at before it gives up for now, so that a caller can share its thread
-     * @return {@link Visit#POINT} when the other methods speak of one, {@link Visit#PAUSE} to go on later, {@link Visit#END}
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     * @param maxRows maximum number of rows to examine, so that the caller can interleave other work
+     * @return whether a point was found, the row limit was reached, or the iteration is complete
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public Visit next(int maxRows) {
         return next(maxRows, IdFilter.ALL);
     }
 
     /**
-     * As {@link #next(int)}, but passes over points whose ids the filter does not take. Of those nothing but the id is read, so that a
-     * visit of few among many costs some nanoseconds a row.
+     * Like {@link #next(int)}, but skips points that the filter rejects. Only the id of a skipped point is read,
+     * which costs a few nanoseconds per row.
      *
-     * @param maxRows rows that are looked at, those that are passed over too
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     * @param maxRows maximum number of rows to examine, including skipped rows
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public Visit next(int maxRows, IdFilter filter) {
         store.enter(pin);
@@ -184,26 +194,26 @@ public final class PointReader implements AutoCloseable {
         return false;
     }
 
-    /** Says which points are visited. Called for every live row that is looked at. */
+    /** Selects the points that an iteration returns. Called for every live row examined. */
     @FunctionalInterface
     public interface IdFilter {
-        /** Every point. */
+        /** Accepts every point. */
         IdFilter ALL = (most, least) -> true;
 
-        /** Returns whether a point is to be visited. */
+        /** Returns whether the iteration should return the point with this id. */
         boolean takes(long idMost, long idLeast);
 
-        /** Hears of a row that is passed over because its point was deleted or replaced; it still takes room. */
+        /** Called for each skipped row of a deleted or overwritten point. Such rows occupy space until compaction. */
         default void passedDeleted(long idMost, long idLeast) {}
     }
 
-    /** What {@link #next} has come to. */
+    /** The outcome of {@link #next}. */
     public enum Visit {
-        /** A point. */
+        /** The reader is positioned on a point. */
         POINT,
-        /** Nothing among the rows that were looked at. */
+        /** The row limit was reached without a match. Call again to continue. */
         PAUSE,
-        /** No more points. */
+        /** The iteration is complete. */
         END
     }
 
@@ -218,12 +228,12 @@ public final class PointReader implements AutoCloseable {
         }
     }
 
-    /** Upper half of the id of the point that {@link #next} has come to. */
+    /** Returns the high 64 bits of the id of the point found by {@link #next}. */
     public long idMost() {
         return idMost;
     }
 
-    /** Lower half of the id of the point that {@link #next} has come to. */
+    /** Returns the low 64 bits of the id of the point found by {@link #next}. */
     public long idLeast() {
         return idLeast;
     }
@@ -238,7 +248,7 @@ public final class PointReader implements AutoCloseable {
         return idMap.get(key, entry);
     }
 
-    /** While the id map is being made after an opening: reads every id, about 10 ms for a million of them. */
+    /** Finds a point by linear scan while the id map is loading. Takes about 10 ms per million rows. */
     @HotPath
     private boolean scan(long idMost, long idLeast) {
         long snapshot = store.rows().publishedAcquire();
@@ -269,37 +279,43 @@ public final class PointReader implements AutoCloseable {
         }
     }
 
-    /** With the first point: most readers are made for one walk over ids. */
+    /** The buffer is allocated lazily, because most readers only iterate over ids. */
     private void makeRoomForVectors() {
         vector.wrap(new byte[store.shape().vectorBytes()]);
     }
 
-    /** Number of the row that holds the point found, for {@code SearchParameters.rows}; a replaced point has another. */
+    /**
+     * Returns the row number of the current point, for use in {@code SearchParameters.rows}. Overwriting a point
+     * changes its row number.
+     */
     public int row() {
         return store.rowVectors().row(entry.segment(), entry.ordinal());
     }
 
-    /** Version of the point found. */
+    /** Returns the version of the current point. */
     public long version() {
         return entry.version();
     }
 
-    /** The vector as it was put: {@code dimension} little-endian float32 values from offset 0; empty until a point was found. */
+    /**
+     * Returns the current point's vector: {@code dimension} little-endian float32 values starting at offset 0. The
+     * buffer is empty until a point has been found.
+     */
     public DirectBuffer vector() {
         return vector;
     }
 
-    /** The payload, from offset 0; {@link #payloadLength} bytes of it are meant. */
+    /** Returns a buffer whose first {@link #payloadLength} bytes are the current point's payload. */
     public DirectBuffer payload() {
         return payload;
     }
 
-    /** Length of the payload, 0 for none. */
+    /** Returns the payload length in bytes, or 0 if the point has no payload. */
     public int payloadLength() {
         return payloadLength;
     }
 
-    /** Gives up the place among the readers. */
+    /** Releases the reader pin. */
     @Override
     public void close() {
         pin.close();

@@ -12,21 +12,23 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads points by ascending unsigned id, page by page, as of one moment.
+ * Pages through the points of a read snapshot in ascending order of unsigned id.
  *
- * <p>A moment is a published operation number of the store (ADR 6): the rows that were visible then still are, so pages of one
- * moment fit together whatever is written between them. A page looks at the id of every row once, because rows lie in the order
- * of their writing: about 2 ms for a million rows. Owned by one thread at a time. The files stay mapped from {@link #scan} to
- * {@link #finish}; what a row holds is copied.
+ * <p>A snapshot is identified by a published sequence number of the store. Rows visible at that sequence remain
+ * readable, so pages of one snapshot are consistent regardless of writes between them. Rows are stored in write
+ * order, so each page scans the id of every row, at about 2 ms per million rows.
+ *
+ * <p>The files stay mapped from {@link #scan} until {@link #finish}. Vectors and payloads are copied. Not
+ * thread-safe.
  */
 public final class PointScanner implements AutoCloseable {
-    /** Asks for the newest moment. */
+    /** Requests the latest published snapshot. */
     public static final long NEWEST = -1;
 
-    /** Says that the store has not reached the moment yet. */
+    /** Returned when the store has not yet reached the requested snapshot sequence. */
     public static final int NOT_REACHED = -1;
 
-    /** Says that the store is the copy of another, made after the moment: what had died by then is not in it. */
+    /** Returned when the requested snapshot predates a compaction, which may have dropped rows visible in it. */
     public static final int OVER = -2;
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -36,7 +38,7 @@ public final class PointScanner implements AutoCloseable {
     private final UnsafeBuffer vector;
     private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
     private Segment[] segments = {};
-    /** A heap with the highest id at 0 while rows are looked at; by ascending id afterwards. */
+    /** The parallel arrays form a max-heap by id during the scan, and are sorted in ascending order afterwards. */
     private long[] idMost = {};
 
     private long[] idLeast = {};
@@ -46,7 +48,7 @@ public final class PointScanner implements AutoCloseable {
     private boolean hasMore;
     private boolean isPinned;
 
-    /** @param store that is read */
+    /** Creates a scanner over the given store. */
     public PointScanner(PointStore store) {
         this.store = store;
         this.pin = store.pins().newPin();
@@ -54,15 +56,15 @@ public final class PointScanner implements AutoCloseable {
     }
 
     /**
-     * Finds a page.
+     * Reads one page. The caller must call {@link #finish} afterwards, whatever the result.
      *
-     * @param fromStart  from the lowest id on; the next two are meaningless then
-     * @param afterMost  upper half of the id that all found ones are above
-     * @param afterLeast lower half of it
-     * @param limit      most points, at least 1
-     * @param asked      {@link #NEWEST}, or what {@link #moment} said for the page before
-     * @return how many were found, {@link #NOT_REACHED} or {@link #OVER}; {@link #finish} must follow in any case
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     * @param fromStart true to start at the lowest id and ignore the lower bound
+     * @param afterMost high 64 bits of the exclusive lower bound
+     * @param afterLeast low 64 bits of the exclusive lower bound
+     * @param limit maximum number of points, at least 1
+     * @param asked {@link #NEWEST}, or the {@link #moment} of the previous page
+     * @return the number of points in the page, {@link #NOT_REACHED} or {@link #OVER}
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public int scan(boolean fromStart, long afterMost, long afterLeast, int limit, long asked) {
         store.enter(pin);
@@ -185,32 +187,32 @@ public final class PointScanner implements AutoCloseable {
         }
     }
 
-    /** Returns the moment of the last page. */
+    /** Returns the snapshot sequence of the current page. */
     public long moment() {
         return moment;
     }
 
-    /** Returns whether points follow the last page. */
+    /** Returns whether more points follow the current page. */
     public boolean hasMore() {
         return hasMore;
     }
 
-    /** Returns the upper half of the id of a point of the page, from 0. */
+    /** Returns the high 64 bits of the id of point {@code i} in the page. */
     public long idMost(int i) {
         return idMost[i];
     }
 
-    /** Returns the lower half of the id of a point of the page, from 0. */
+    /** Returns the low 64 bits of the id of point {@code i} in the page. */
     public long idLeast(int i) {
         return idLeast[i];
     }
 
-    /** Returns the version of a point of the page, from 0. */
+    /** Returns the version of point {@code i} in the page. */
     public long version(int i) {
         return segment(i).version((int) rows[i]);
     }
 
-    /** Returns the vector of a point of the page as it was put; it holds until the next call. */
+    /** Returns the vector of point {@code i} in the page. The buffer is valid until the next call. */
     public DirectBuffer vector(int i) {
         MemorySegment memory = segment(i).memory();
         long from = segment(i).vectorOffset((int) rows[i]);
@@ -220,12 +222,15 @@ public final class PointScanner implements AutoCloseable {
         return vector;
     }
 
-    /** Returns the length of the payload of a point of the page, 0 for none. */
+    /** Returns the payload length of point {@code i} in the page, or 0 if it has no payload. */
     public int payloadLength(int i) {
         return segment(i).payloadBytes((int) rows[i]);
     }
 
-    /** Returns the payload of a point of the page, from offset 0; it holds until the next call. */
+    /**
+     * Returns the payload of point {@code i} in the page, starting at offset 0. The buffer is valid until the next
+     * call.
+     */
     public DirectBuffer payload(int i) {
         int length = payloadLength(i);
         if (length > 0) {
@@ -238,7 +243,7 @@ public final class PointScanner implements AutoCloseable {
         return segments[(int) (rows[i] >>> Integer.SIZE)];
     }
 
-    /** Lets go of the files. */
+    /** Ends access to the current page, allowing the files to be unmapped. */
     public void finish() {
         if (isPinned) {
             isPinned = false;
@@ -246,7 +251,7 @@ public final class PointScanner implements AutoCloseable {
         }
     }
 
-    /** Gives up the place among the readers. */
+    /** Finishes the current page and releases the reader pin. */
     @Override
     public void close() {
         finish();

@@ -29,28 +29,29 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The points of one (collection, group): vectors, payloads and versions in mapped files, with exact search.
+ * Stores the points of one collection in one Raft group. Vectors, payloads and versions are kept in memory-mapped
+ * files.
  *
- * <h2>Threads</h2>
+ * <h2>Threading</h2>
  *
- * {@link #upsert}, {@link #delete}, {@link #checkpoint} and {@link #close} belong to one thread, the writer. Everything
- * else is for any thread. Readers never block the writer nor each other, and a search sees the store as it was at one
- * moment: each point at most once, and exactly once if it lived throughout.
+ * <p>{@link #upsert}, {@link #delete}, {@link #checkpoint} and {@link #close} must be called by a single writer
+ * thread. Other methods are thread-safe unless noted. Readers never block the writer or each other. A search reads a
+ * snapshot: it sees each point at most once, and exactly once if the point existed throughout.
  *
  * <h2>Durability</h2>
  *
- * The store is the state of a log. {@link #checkpoint} makes everything applied so far durable together with the
- * caller's log position; opening the store again brings back exactly the last checkpoint, also after a crash, and
- * {@link #checkpointPosition} says where to replay from. Operations after the last checkpoint are forgotten by design:
- * applying them again would otherwise apply them twice.
+ * <p>The store is the state machine of a log. {@link #checkpoint} makes all applied operations durable together with
+ * the caller's log position. Reopening restores exactly the last checkpoint, even after a crash, and
+ * {@link #checkpointPosition} gives the position to replay from. Later operations are deliberately discarded so that
+ * replay does not apply them twice.
  *
- * <h2>Space</h2>
+ * <h2>Space reclamation</h2>
  *
- * A replaced or deleted row keeps its place: {@link PointStoreStats} tells how many there are, and {@link StoreRenewal} copies
- * what lives into another store.
+ * <p>Rows of overwritten and deleted points continue to occupy space. {@link PointStoreStats} reports their number,
+ * and {@link StoreRenewal} reclaims the space by copying the live rows to a new store.
  */
 public final class PointStore implements AutoCloseable {
-    /** Longest payload of a point. */
+    /** Maximum payload size of a point, in bytes. */
     public static final int MAX_PAYLOAD_BYTES = 1 << 16;
 
     private final PointStoreConfig config;
@@ -95,21 +96,24 @@ public final class PointStore implements AutoCloseable {
     private record Opening(StoreManifest at, @Nullable Executor idMapMaker) {}
 
     /**
-     * Opens the store of a directory at its last checkpoint, or creates an empty one.
+     * Opens the store in the configured directory at its last checkpoint, or creates an empty store.
      *
-     * @throws VectorsException CORRUPT_FILE, UNSUPPORTED_VERSION, SHAPE_MISMATCH, STORE_LOCKED, BUDGET_EXCEEDED,
-     *     DISK_FULL, IO_FAILED
+     * @throws VectorsException with CORRUPT_FILE, UNSUPPORTED_VERSION, SHAPE_MISMATCH, STORE_LOCKED, BUDGET_EXCEEDED,
+     *     DISK_FULL or IO_FAILED
      */
     public static PointStore open(PointStoreConfig config) {
         return open(config, () -> new Opening(StoreManifest.readOrCreate(config.directory(), config.sizes(0)), null));
     }
 
     /**
-     * Opens the store of a directory as it was at an {@link #image} that was forced, whatever happened to it since. The
-     * manifest that {@link #checkpoint} keeps has no say. Searches work at once; the id map is opened or rebuilt when the
-     * executor gets to it: until it is there a look-up scans the ids, and the first upsert or delete makes it or waits.
+     * Opens the store at a state that was captured by {@link #image} and then synced, discarding all later changes.
+     * The manifest file written by {@link #checkpoint} is ignored.
      *
-     * @throws VectorsException as {@link #open(PointStoreConfig)}; what is wrong with the id map comes with the first write
+     * <p>Searches work immediately, while the executor opens or rebuilds the id map. Until the map is ready, lookups
+     * scan the ids, and the first upsert or delete loads the map or waits for it.
+     *
+     * @throws VectorsException as for {@link #open(PointStoreConfig)}, except that id map failures are thrown by the
+     *     first write
      */
     public static PointStore open(PointStoreConfig config, StoreManifest image, Executor background) {
         return open(config, () -> new Opening(image, background));
@@ -134,12 +138,13 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Adds a point, or replaces the one with this id. Writer only; allocates nothing in steady state. A search that
-     * starts after the call returns sees it; one that is running sees either the old point or the new one.
+     * Inserts a point, or overwrites the point with the same id. Searches that start after this call see the new
+     * point; a concurrent search sees either the old or the new one. Writer thread only; allocation-free in steady
+     * state.
      *
-     * @param vectors holds {@code dimension} little-endian float32 values from {@code offset}
-     * @throws VectorsException INVALID_VECTOR, PAYLOAD_TOO_LARGE, BUDGET_EXCEEDED, DISK_FULL, STORE_CLOSED; nothing
-     *     has changed then
+     * @param vectors buffer with {@code dimension} little-endian float32 values at {@code offset}
+     * @throws VectorsException with INVALID_VECTOR, PAYLOAD_TOO_LARGE, BUDGET_EXCEEDED, DISK_FULL or STORE_CLOSED;
+     *     the store is left unchanged
      */
     @HotPath
     public void upsert(
@@ -184,8 +189,11 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Says that the next upserts bring these vectors, which lie one behind the other from {@code offset}, in this order: together they
-     * are written faster, and a few wait for no huge page. Writer only. Throws as {@link #upsert}.
+     * Writes the vectors of the next {@code count} upserts in advance. They must be contiguous from {@code offset}
+     * and in upsert order. A batched write is faster, and small batches avoid stalling on a huge-page fault. Writer
+     * thread only.
+     *
+     * @throws VectorsException as for {@link #upsert}
      */
     @HotPath
     public void announce(int count, DirectBuffer vectors, int offset) {
@@ -194,10 +202,10 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Removes a point. Writer only; allocates nothing in steady state.
+     * Deletes a point. Writer thread only; allocation-free in steady state.
      *
-     * @param version of the removal; not kept, as a removed point leaves nothing to compare it with
-     * @return whether there was such a point
+     * @param version version of the deletion; not stored, because the store keeps no tombstone to compare it with
+     * @return whether the point existed
      */
     @HotPath
     public boolean delete(long idMost, long idLeast, long version) {
@@ -211,7 +219,11 @@ public final class PointStore implements AutoCloseable {
         return true;
     }
 
-    /** Ends the row of a point as of an operation that readers do not see yet, and needs no room; returns whether there was one. */
+    /**
+     * Marks a point's row as deleted at the given sequence number without publishing it. Needs no disk space.
+     *
+     * @return whether the point existed
+     */
     @HotPath
     boolean end(long idMost, long idLeast, long now) {
         IdMap idMap = ids.map();
@@ -226,7 +238,7 @@ public final class PointStore implements AutoCloseable {
         return true;
     }
 
-    /** Lets readers see everything up to an operation, behind which the next one comes. Writer only. */
+    /** Sets the current sequence number and makes all operations up to it visible to readers. Writer thread only. */
     @HotPath
     void follow(long operation) {
         sequence = operation;
@@ -255,8 +267,8 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Whether {@code points} more points with {@code payloadBytes} of payload in all would stay within the budget, so
-     * that a leader can refuse a batch before it is logged. Any thread.
+     * Returns whether {@code points} additional points with a total of {@code payloadBytes} of payload fit within the
+     * budget. Lets a leader reject a batch before appending it to the log. Thread-safe.
      */
     public boolean admits(long points, long payloadBytes) {
         StoreGraph linked = graph;
@@ -264,44 +276,49 @@ public final class PointStore implements AutoCloseable {
         return budget.fits(newFileBytes(points, payloadBytes) + graphBytes);
     }
 
-    /** Bytes of the new files that so many more points cannot do without: a graph may wait. Any thread. */
+    /**
+     * Returns the size of the new files required for the given additional points. Excludes graph files, because
+     * indexing can be deferred. Thread-safe.
+     */
     @HotPath
     public long newFileBytes(long points, long payloadBytes) {
         return rows.newFileBytes(points, payloadBytes) + ids.newFileBytes(live + points);
     }
 
-    /** Bytes of all files, id map included. Any thread. */
+    /** Returns the total size of all files, including the id map. Thread-safe. */
     @HotPath
     public long fileBytes() {
         return budget.reservedBytes();
     }
 
-    /** A new searcher, for one thread. Close it when done. */
+    /** Creates a searcher for use by one thread. The caller must close it. */
     public Searcher newSearcher() {
         return new Searcher(this, Kernels.chosen());
     }
 
-    /** A searcher on a given kernel, for tests and measurements. */
+    /** Creates a searcher that uses the given kernel, for tests and benchmarks. */
     Searcher newSearcher(DistanceKernel kernel) {
         return new Searcher(this, kernel);
     }
 
-    /** A new point reader, for one thread. Close it when done. */
+    /** Creates a point reader for use by one thread. The caller must close it. */
     public PointReader newReader() {
         return new PointReader(this);
     }
 
     /**
-     * Gives the store a graph and returns what fills it. At most once; off by default. The graph is derived state in
-     * files of its own, counted against the budget and kept by checkpoints; what was linked at the last one is there
-     * again at once, what is damaged is built anew. Any thread, one at a time.
+     * Attaches a graph index to the store and returns its indexer. A store has no graph by default. May be called
+     * from any thread, but at most once.
      *
-     * @throws VectorsException DISK_FULL
+     * <p>The graph is derived state in separate files, which count against the budget and are included in
+     * checkpoints. Rows indexed at the last checkpoint are available immediately. A corrupt graph is rebuilt.
+     *
+     * @throws VectorsException with DISK_FULL if there is no space to open the graph
      */
     public GraphIndexer newIndexer(GraphConfig graphConfig) {
         requireOpen();
         if (graph != null || graphConfig.dimension() != shape.dimension()) {
-            throw new IllegalStateException("one graph a store, of the store's dimension");
+            throw new IllegalStateException("a store supports one graph with a matching dimension: hasGraph=" + (graph != null) + " graphDimension=" + graphConfig.dimension() + " storeDimension=" + shape.dimension());
         }
         return GraphIndexer.open(this, () -> {
             VectorGraph opened = VectorGraph.open(config.directory(), graphConfig, rowVectors, budget);
@@ -311,35 +328,35 @@ public final class PointStore implements AutoCloseable {
         });
     }
 
-    /** Where its files lie. */
+    /** Returns the directory that contains the store's files. */
     public Path directory() {
         return config.directory();
     }
 
-    /** Dimension and metric. */
+    /** Returns the dimension and metric. */
     public VectorShape shape() {
         return shape;
     }
 
-    /** Rows appended, dead ones included. Any thread. */
+    /** Returns the number of rows, including deleted rows. Thread-safe. */
     public long rowCount() {
         return rows.rowCount();
     }
 
-    /** Live points. Any thread. */
+    /** Returns the number of live points. Thread-safe. */
     public long size() {
         return live;
     }
 
     /**
-     * Order-free 64-bit hash of the live (id, version, vector) triples: equal on replicas that hold the same points.
-     * Payloads are not part of it. Any thread; between operations of the writer.
+     * Returns an order-independent 64-bit hash of the live (id, version, vector) triples, excluding payloads.
+     * Replicas with the same points have the same hash. Thread-safe, but only meaningful between writes.
      */
     public long stateHash() {
         return stateHash;
     }
 
-    /** Numbers for operators. Any thread; not a snapshot. */
+    /** Returns the store's statistics. Thread-safe; the values are not read atomically. */
     public PointStoreStats stats() {
         long livePoints = live;
         return new PointStoreStats(
@@ -354,8 +371,8 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Makes everything applied so far durable, and remembers {@code position} with it. Writer only; takes as long as the
-     * device needs.
+     * Makes all applied operations durable and records the log {@code position} with them. Blocks until the files are
+     * synced. Writer thread only.
      */
     public void checkpoint(long position) {
         requireOpen();
@@ -369,8 +386,9 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Returns what an opening needs to bring back this moment. Nothing is forced: once {@link StoreImage#force} has returned,
-     * {@link #open(PointStoreConfig, StoreManifest, Executor)} may be given it, for as long as the files exist. Writer only; fast.
+     * Returns a manifest of the current state without syncing any files. Once {@link StoreImage#force} has returned,
+     * the manifest can be passed to {@link #open(PointStoreConfig, StoreManifest, Executor)} for as long as the files
+     * exist. Writer thread only; does not block.
      *
      * @param position the caller's log position
      */
@@ -381,21 +399,27 @@ public final class PointStore implements AutoCloseable {
                 position, sequence, live, stateHash, rows.rowCount(), sizes, rows.oldest(), rows.extentUsed());
     }
 
-    /** Log position of the last checkpoint; 0 for a new store. Writer only. */
+    /** Returns the log position of the last checkpoint, or 0 for a new store. Writer thread only. */
     public long checkpointPosition() {
         return checkpointPosition;
     }
 
-    /** Unmaps the files once every running search has ended; later searches are refused. Writer only; does not force. */
+    /**
+     * Rejects new searches, waits for running searches, and unmaps the files. Does not sync the rows. Writer thread
+     * only.
+     */
     @Override
     public void close() {
-        // The voucher names the sequence: an opening at any other rebuilds the map.
+        // The clean-shutdown marker records the sequence number. Opening at any other sequence rebuilds the id map.
         shut(idMap -> idMapOpener.closeAndVouch(idMap, sequence)).run();
     }
 
     /**
-     * As {@link #close}, of files that are about to go: what would spare their next opening some time is not written. Refuses all use at once, and
-     * returns the rest, which waits for running searches and for the builder: to be run once, by any thread, before the files are deleted. Writer only.
+     * Starts closing a store whose files are about to be deleted. Further use is rejected immediately. Unlike
+     * {@link #close}, this does not write the id map's clean-shutdown marker. Writer thread only.
+     *
+     * @return a task that waits for running searches and the indexer and then unmaps the files; run it once, on any
+     *     thread, before deleting them
      */
     public Runnable beginDiscard() {
         return shut(IdMap::close);
@@ -442,7 +466,7 @@ public final class PointStore implements AutoCloseable {
         return ids.ifReady();
     }
 
-    /** Enters the pin of a reader, or refuses because the store is closed. */
+    /** Enters a reader pin, or throws if the store is closed. */
     @HotPath
     void enter(ReaderPins.Pin pin) {
         pin.enter();
@@ -456,18 +480,18 @@ public final class PointStore implements AutoCloseable {
         if (length < 0 || length > MAX_PAYLOAD_BYTES) {
             throw new VectorsException(
                     Reason.PAYLOAD_TOO_LARGE,
-                    "payload of " + length + " bytes; the limit is " + MAX_PAYLOAD_BYTES);
+                    "payload length must be between 0 and " + MAX_PAYLOAD_BYTES + " bytes, but was " + length);
         }
     }
 
-    /** Rows by number across segments, for the id map. Any thread, as long as the store is open. */
+    /** Gives the id map access to rows by store-wide row number. Thread-safe while the store is open. */
     private record RowNumbers(RowTable rows, int segmentRows) implements LiveRows {
         @Override
         public long rowCount() {
             return rows.rowCount();
         }
 
-        /** A segment, and as much payload. */
+        /** Returns the size of one more segment plus an equal amount of payload. */
         @Override
         public long nextFileBytes() {
             return rows.newFileBytes(segmentRows, rows.segmentBytes());

@@ -12,16 +12,17 @@ import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
 /**
- * How a store is made.
+ * Configuration of a {@link PointStore}.
  *
- * @param directory where its files lie; made if missing
+ * @param directory directory for the store's files; created if missing
  * @param shape dimension and metric
- * @param segmentRows rows a segment file holds, a multiple of 16; fixed when the store is created
- * @param payloadExtentBytes length of a payload file, fixed when the store is created
- * @param budgetBytes most bytes all files may take together, which also bounds mapped memory
- * @param initialIdEntries points the first id map is made for
- * @param diskSpace tells the free space of a file system
- * @param helper prepares pages of files ahead of the writer, who does it itself if that is late or never comes; must not refuse work
+ * @param segmentRows rows per segment file, a multiple of 16; fixed when the store is created
+ * @param payloadExtentBytes size of each payload file; fixed when the store is created
+ * @param budgetBytes maximum total size of all files, which also bounds mapped memory
+ * @param initialIdEntries initial capacity of the id map
+ * @param diskSpace reports the free space of the file system
+ * @param helper preallocates file pages ahead of the writer, which does the work itself if a task runs late or never;
+ *     must not reject tasks
  */
 public record PointStoreConfig(
         Path directory,
@@ -57,7 +58,7 @@ public record PointStoreConfig(
         require(initialIdEntries >= 64 && initialIdEntries <= 1L << 32, "initialIdEntries", initialIdEntries);
     }
 
-    /** Without a helper. */
+    /** Creates a configuration without background page preallocation. */
     public PointStoreConfig(
             Path directory,
             VectorShape shape,
@@ -70,8 +71,9 @@ public record PointStoreConfig(
     }
 
     /**
-     * The usual sizes: segments of about 64 MiB, payload files of 16 MiB, a map for 32,768 points to begin with. A budget below 1 GiB,
-     * one of many groups' share of a collection's, is divided into as many smaller files, so that the first ones do not use it up.
+     * Returns the default configuration: segments of about 64 MiB, payload files of 16 MiB, and an initial id map
+     * capacity of 32,768 points. For budgets below 1 GiB, such as one group's share of a collection's budget, the
+     * sizes are scaled down so that the first files do not exhaust the budget.
      */
     public static PointStoreConfig of(Path directory, VectorShape shape, long budgetBytes) {
         long segmentBytes = Math.min(SEGMENT_TARGET_BYTES, budgetBytes / SEGMENTS_OF_A_BUDGET);
@@ -88,13 +90,13 @@ public record PointStoreConfig(
                 path -> Files.getFileStore(path).getUsableSpace());
     }
 
-    /** Returns the same with a helper. */
+    /** Returns a copy that preallocates pages on the given executor. */
     public PointStoreConfig helpedBy(Executor other) {
         return new PointStoreConfig(
                 directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, other);
     }
 
-    /** The same, with another that tells of the room on the disk. */
+    /** Returns a copy that uses the given source of free disk space. */
     public PointStoreConfig on(DiskSpace other) {
         return new PointStoreConfig(
                 directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, other, helper);

@@ -1,16 +1,16 @@
 package io.grape.vectors;
 
 /**
- * A store in numbers, as of about now.
+ * Statistics of a {@link PointStore}. The values are not read atomically.
  *
- * @param livePoints points that a search can return
- * @param deletedRows rows of replaced and deleted points, which still take room
- * @param segments segment files
- * @param payloadFiles payload files
- * @param fileBytes bytes of all files, id map included
- * @param budgetBytes most bytes the files may take
- * @param idMapEntries points the id map is made for
- * @param sequence operations applied since the store was created
+ * @param livePoints number of points that a search can return
+ * @param deletedRows number of rows of overwritten and deleted points that still occupy space
+ * @param segments number of segment files
+ * @param payloadFiles number of payload files
+ * @param fileBytes total size of all files, including the id map
+ * @param budgetBytes maximum total size of all files
+ * @param idMapEntries capacity of the id map
+ * @param sequence number of operations applied since the store was created
  */
 public record PointStoreStats(
         long livePoints,

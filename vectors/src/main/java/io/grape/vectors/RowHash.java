@@ -9,8 +9,9 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Hash of one row: id, version and the vector's bytes. The store's hash is the sum over its live rows, so that order
- * does not matter and a row can be taken out again. Finalizer constants: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014).
+ * Hashes the id, version and vector bytes of a row. The store's state hash is the sum of the hashes of its live rows,
+ * so it is order-independent and a deleted row can be subtracted. The finalizer is from SplitMix64 (Steele, Lea and
+ * Flood, OOPSLA 2014).
  */
 final class RowHash {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -18,7 +19,10 @@ final class RowHash {
 
     private RowHash() {}
 
-    /** Reads the row's padded vector eight bytes at a time; the padding is zero and the stride a multiple of 64. */
+    /**
+     * Hashes a stored row, reading its zero-padded vector eight bytes at a time. The stride is a multiple of 64
+     * bytes.
+     */
     @HotPath
     static long of(Segment segment, int row) {
         long hash = mix(segment.idMost(row) + GOLDEN);
@@ -33,7 +37,10 @@ final class RowHash {
         return mix(hash);
     }
 
-    /** The same of a row that was just written, from where its vector came from: the mapping need not be read. */
+    /**
+     * Computes the same hash from the source buffer, which avoids reading a newly written row back from the mapped
+     * file.
+     */
     @HotPath
     static long of(long idMost, long idLeast, long version, DirectBuffer vector, int offset, SegmentLayout layout) {
         long hash = mix(idMost + GOLDEN);

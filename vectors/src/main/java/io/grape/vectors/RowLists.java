@@ -10,19 +10,22 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * The rows of a store in lists by a function of their ids, so that a visit of few points among many reads no others:
- * {@link PointReader#rewindTo}.
+ * Partitions the rows of a store into lists by point id, typically by shard, so that {@link PointReader#rewindTo} can
+ * iterate over a subset without reading other rows.
  *
- * <p>A list is a chain from its newest row to its oldest: four bytes a row, off heap, beside the budget of the store. Rows of dead points
- * stay in it as long as they stay in the store.
+ * <p>Each list is singly linked from its newest row to its oldest. The links take four bytes per row off-heap and do
+ * not count against the store's budget. Deleted rows stay in their lists for as long as they are in the store.
  *
- * <p>Threads: one that {@link #follow}s what the store's writer appends, and any that read. A chain is only ever longer at its head, and what
- * a reader does not find there it finds behind {@link #followed}.
+ * <p>One thread calls {@link #follow} to add newly appended rows; any thread may read. Lists grow only at the head,
+ * and any row not yet in a list has a number of at least {@link #followed}.
  */
 public final class RowLists {
     static final int END = -1;
 
-    /** 32 KiB, which is what the smallest store takes: a node may have a thousand. */
+    /**
+     * Chunks are 32 KiB. They are small because every non-empty store needs one, and a node may have a thousand
+     * stores.
+     */
     private static final int CHUNK_SHIFT = 13;
 
     private static final int CHUNK_ROWS = 1 << CHUNK_SHIFT;
@@ -34,17 +37,17 @@ public final class RowLists {
     private volatile IntBuffer[] nexts = {};
     private volatile int followed;
 
-    /** Says in which list a row is. */
+    /** Assigns rows to lists by point id. */
     @FunctionalInterface
     public interface ListOf {
-        /** Returns a number from 0, below that of the lists; the same for the same id. */
+        /** Returns the list number for an id, from 0 to the list count (exclusive). Must be deterministic. */
         int listOf(long idMost, long idLeast);
     }
 
     /**
-     * Of no row yet.
+     * Creates an empty index.
      *
-     * @param lists how many there are
+     * @param lists number of lists
      */
     public RowLists(PointStore store, int lists, ListOf listOf) {
         this.store = store;
@@ -57,10 +60,10 @@ public final class RowLists {
     }
 
     /**
-     * Takes in rows that were appended since.
+     * Adds the rows appended since the previous call.
      *
-     * @param maxRows that are taken in at most
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED
+     * @param maxRows maximum number of rows to add
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public void follow(int maxRows) {
         store.enter(pin);
@@ -101,19 +104,19 @@ public final class RowLists {
         heads.setRelease(list, row);
     }
 
-    /** Number of rows, from the first on, that are in their lists. Read before {@link #newest}. */
+    /** Returns the number of leading rows that have been added to their lists. Must be read before {@link #newest}. */
     @HotPath
     int followed() {
         return followed;
     }
 
-    /** Returns the last row that came to a list, or {@link #END}. */
+    /** Returns the newest row of a list, or {@link #END} if the list is empty. */
     @HotPath
     int newest(int list) {
         return heads.getAcquire(list);
     }
 
-    /** Returns the row that came to the same list before this one, or {@link #END}. */
+    /** Returns the next older row in the same list, or {@link #END}. */
     @HotPath
     int before(int row) {
         return nexts[row >>> CHUNK_SHIFT].get(row & (CHUNK_ROWS - 1));

@@ -14,14 +14,18 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Compares rows with a query one after the other, and keeps the best that the parameters let through.
+ * Scores rows against a query at full precision and collects the top k that pass the filters.
  *
- * <p>Part of a {@link Searcher}: one thread, pinned while it works. Allocates nothing but for a larger k.
+ * <p>Owned by a {@link Searcher}, which holds a reader pin while scoring. Allocates only when k grows. Not
+ * thread-safe.
  */
 final class RowScan {
     private static final int BLOCK_ROWS = 256;
 
-    /** Where fewer than one row of so many is allowed, rows are compared one by one instead of in order. */
+    /**
+     * If a filter allows at most one row in this many, iterating over the filter is used instead of a sequential
+     * scan.
+     */
     private static final int SPARSE_DIVISOR = 4;
 
     private final StoreRows rows;
@@ -37,7 +41,11 @@ final class RowScan {
     private boolean complete;
     private long scanned;
 
-    /** @param query off-heap; scaled to length 1 under cosine when a search begins */
+    /**
+     * Creates a scorer.
+     *
+     * @param query off-heap query buffer; for cosine, the caller normalizes it before each search
+     */
     RowScan(StoreRows rows, VectorShape shape, DistanceKernel kernel, MemorySegment query) {
         this.rows = rows;
         this.shape = shape;
@@ -46,7 +54,7 @@ final class RowScan {
         this.parameters = new SearchParameters();
     }
 
-    /** Begins a search. */
+    /** Starts a new search. */
     @HotPath
     void begin(int k, SearchParameters how) {
         parameters = how;
@@ -56,37 +64,37 @@ final class RowScan {
         best.reset(k, worstKey(how.scoreLimit()));
     }
 
-    /** Forgets what was found. */
+    /** Discards the collected results and restarts with the same parameters. */
     @HotPath
     void beginAgain(int k) {
         begin(k, parameters);
     }
 
-    /** What was found. */
+    /** Returns the collected results. */
     @HotPath
     TopK best() {
         return best;
     }
 
-    /** Whether nothing was left out for want of time. */
+    /** Returns false if rows were skipped because the deadline expired. */
     @HotPath
     boolean isComplete() {
         return complete;
     }
 
-    /** Rows compared. */
+    /** Returns the number of rows scanned. */
     @HotPath
     long scanned() {
         return scanned;
     }
 
-    /** Adds rows that somebody else had compared here. */
+    /** Adds rows that the caller scored individually to the scanned count. */
     @HotPath
     void countScanned(int count) {
         scanned += count;
     }
 
-    /** Whether the time is up, which makes the search incomplete. */
+    /** Returns whether the deadline has expired and, if so, marks the search incomplete. */
     @HotPath
     boolean stopIfExpired() {
         if (parameters.isExpired()) {
@@ -96,7 +104,7 @@ final class RowScan {
         return false;
     }
 
-    /** Scores the points of the allowed ids one by one; each look-up sees the newest version. */
+    /** Looks up and scores each allowed id. Each lookup sees the latest version of its point. */
     @HotPath
     void lookUp(IdMap map, Segment[] atFirst) {
         Segment[] segments = atFirst;
@@ -107,7 +115,7 @@ final class RowScan {
                 continue;
             }
             if (entry.segment() >= segments.length) {
-                // Made after the array was read, and before the map named it.
+                // The segment was created after the array was read, but was published before the id map entry.
                 segments = rows.segments();
             }
             if (allowed == null || allowed.contains(rows.row(entry.segment(), entry.ordinal()))) {
@@ -117,7 +125,7 @@ final class RowScan {
         }
     }
 
-    /** Compares all rows that may be found: one by one where few are allowed. */
+    /** Scores all eligible rows, iterating over the row filter if it is sparse. */
     @HotPath
     void scanAll(Segment[] segments, long snapshot, @Nullable RoaringBitmap allowed, long among) {
         if (allowed == null || among > rows.rowCount() / SPARSE_DIVISOR) {
@@ -138,7 +146,7 @@ final class RowScan {
         }
     }
 
-    /** Compares all rows from number {@code first} to before number {@code last}. */
+    /** Scores the rows from {@code first} (inclusive) to {@code last} (exclusive). */
     @HotPath
     void scanRange(int first, int last, Segment[] segments, long snapshot) {
         int capacity = rows.capacity();
@@ -150,14 +158,14 @@ final class RowScan {
     @HotPath
     private void scan(Segment segment, int from, int to, long snapshot) {
         int end = Math.min(to, segment.rowsAt(snapshot));
-        // A kernel takes whole groups of rows from a group's start; the rows before from are scored and not looked at.
+        // The kernel scores aligned groups of rows. Scores of rows before the range are ignored.
         for (int first = from & -DistanceKernel.ROWS_AT_A_TIME; first < end; first += BLOCK_ROWS) {
             if (stopIfExpired()) {
                 return;
             }
             int count = Math.min(BLOCK_ROWS, end - first);
             int start = Math.max(0, from - first);
-            // What lies behind the last row is inside the file, and is not looked at either.
+            // Rounding up to a full group stays within the file. The extra scores are also ignored.
             score(segment, first, (count + DistanceKernel.ROWS_AT_A_TIME - 1) & -DistanceKernel.ROWS_AT_A_TIME);
             switch (shape.metric()) {
                 case DOT -> offerDot(segment, first, start, count, snapshot);
@@ -220,7 +228,7 @@ final class RowScan {
         }
     }
 
-    /** Whether a row lived at the snapshot, and the parameters let it through. */
+    /** Returns whether a row is visible in the snapshot and passes the filters. */
     @HotPath
     boolean mayFind(Segment segment, int ordinal, long snapshot) {
         return segment.createdAt(ordinal) <= snapshot
@@ -235,9 +243,9 @@ final class RowScan {
     }
 
     /**
-     * Scores one row as a scan does, bit by bit, and keeps it if it is good enough.
+     * Scores one row and collects it if it is competitive. The score is bit-identical to that of a sequential scan.
      *
-     * @return its squared distance, under cosine of the vectors scaled to length 1; under dot its product, negated
+     * @return the squared distance (between the normalized vectors for cosine), or the negated dot product
      */
     @HotPath
     float offerExactly(Segment segment, int ordinal) {
@@ -249,7 +257,8 @@ final class RowScan {
     }
 
     /**
-     * What {@link #offerExactly} must not exceed to be kept, as it returns it; infinite while there is room for any.
+     * Returns the largest competitive distance, on the same scale as {@link #offerExactly}. Until k rows are
+     * collected, only the score limit bounds it.
      */
     @HotPath
     float worstDistance() {
@@ -279,7 +288,7 @@ final class RowScan {
         };
     }
 
-    /** The largest key whose score is within the limit. */
+    /** Returns the largest sort key whose score satisfies the limit. */
     @HotPath
     private float worstKey(float scoreLimit) {
         if (Float.isNaN(scoreLimit)) {
@@ -291,7 +300,7 @@ final class RowScan {
         if (scoreLimit < 0) {
             return -1;
         }
-        // Rounding may have put a distance on the limit whose square is above the limit's.
+        // A squared distance slightly above the squared limit can still have a square root that rounds to the limit.
         float worst = scoreLimit * scoreLimit;
         while (worst < Float.MAX_VALUE && (float) Math.sqrt(Math.nextUp(worst)) <= scoreLimit) {
             worst = Math.nextUp(worst);

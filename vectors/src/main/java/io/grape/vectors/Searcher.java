@@ -21,22 +21,26 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A reusable search over the live points of a snapshot: exact by a scan, or approximate by the graph.
+ * Runs k-nearest-neighbor searches over a snapshot of a store, either exactly by scanning or approximately with the
+ * graph index.
  *
- * <p>Owned by one thread at a time. A search allocates nothing, except when k, the beam or the graph exceed all before.
- * Results stay readable until the next search.
+ * <p>A searcher is reusable, and results stay valid until the next search. It allocates only when k, {@code ef} or
+ * the graph is larger than in any previous search. Not thread-safe.
  */
 public final class Searcher implements AutoCloseable {
-    /** Most results of a search, and the widest beam. */
+    /** Upper limit for both k and {@code ef}. */
     public static final int MAX_K = 1 << 14;
 
-    /** Beam of a search that names none, unless k asks for more. */
+    /** Default candidate list size. Twice k is used if that is larger. */
     public static final int DEFAULT_BEAM = 128;
 
-    /** Times that a beam is widened at most because nodes are dead: sweeps see to it that few are. */
+    /**
+     * Maximum factor by which {@code ef} grows to compensate for deleted nodes. Graph maintenance keeps their share
+     * low.
+     */
     private static final int MOST_WIDENED = 2;
 
-    /** Rows that are compared one by one in the time that a place in the beam costs. */
+    /** Cost model: the number of rows that can be scored exactly for the cost of one unit of {@code ef}. */
     private static final int ROWS_A_STEP = 6;
 
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -64,12 +68,12 @@ public final class Searcher implements AutoCloseable {
     }
 
     /**
-     * Finds the k nearest live points, nearest first, ties by unsigned id.
+     * Finds the exact k nearest points, nearest first. Ties are broken by unsigned id.
      *
-     * @param vector holds {@code dimension} little-endian float32 values from {@code offset}
-     * @param k 1..{@value #MAX_K}; fewer are found when the store holds fewer
-     * @return the number found, as {@link #count}
-     * @throws VectorsException INVALID_K, INVALID_VECTOR, STORE_CLOSED
+     * @param vector buffer with {@code dimension} little-endian float32 values at {@code offset}
+     * @param k maximum number of results, from 1 to {@value #MAX_K}
+     * @return the number of results, also available from {@link #count}
+     * @throws VectorsException with INVALID_K, INVALID_VECTOR or STORE_CLOSED
      */
     @HotPath
     public int search(DirectBuffer vector, int offset, int k) {
@@ -77,12 +81,12 @@ public final class Searcher implements AutoCloseable {
     }
 
     /**
-     * Finds k near points with the graph, and scans the rows that are not linked yet. Without a graph, and where the
-     * graph finds fewer than k of the points that exist, this is the exact search; {@link #exact} tells.
+     * Finds the approximate k nearest points by searching the graph and scanning the unindexed rows. Falls back to
+     * exact search if there is no graph or it yields too few results; see {@link #exact}.
      *
-     * @param beam size of the beam, at least k to be of use: larger is slower and finds more of the true neighbours
-     * @return the number found, as {@link #count}
-     * @throws VectorsException INVALID_K, INVALID_BEAM, INVALID_VECTOR, STORE_CLOSED
+     * @param beam candidate list size, raised to k if smaller; larger values trade speed for recall
+     * @return the number of results, also available from {@link #count}
+     * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR or STORE_CLOSED
      */
     @HotPath
     public int search(DirectBuffer vector, int offset, int k, int beam) {
@@ -90,14 +94,15 @@ public final class Searcher implements AutoCloseable {
     }
 
     /**
-     * Finds near points as the parameters say: exactly by a scan, or by the graph where there is one and it is the faster
-     * way.
+     * Finds the k nearest points subject to the given parameters. Uses the graph if one exists, the parameters permit
+     * it, and it is expected to be faster than a scan.
      *
-     * <p>Of points that were allowed by id each is as new as its look-up; every other search sees the store at one moment.
+     * <p>A search with an id allowlist reads the latest version of each point. All other searches read a single
+     * snapshot.
      *
-     * @param how not changed; may be changed as soon as this returns
-     * @return the number found, as {@link #count}
-     * @throws VectorsException INVALID_K, INVALID_BEAM, INVALID_VECTOR, STORE_CLOSED
+     * @param how search options; not modified, and reusable once this method returns
+     * @return the number of results, also available from {@link #count}
+     * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR or STORE_CLOSED
      */
     @HotPath
     public int search(DirectBuffer vector, int offset, int k, SearchParameters how) {
@@ -140,10 +145,10 @@ public final class Searcher implements AutoCloseable {
         }
         exact = false;
         beamUsed = beam;
-        // As many more as the filters are expected to take away.
+        // Oversample by the number of candidates that the filters are expected to reject.
         int nearest = (int) Math.min(MAX_K, (long) k * beam / width + how.ids().size());
         int found = scan.stopIfExpired() ? 0 : graph.search(components, k, nearest, beam, scan, segments, snapshot);
-        // Behind the graph's, because what that found tells which rows of a long tail need not be looked at.
+        // Scan after the graph search, whose results provide the bound for pruning unindexed rows.
         graph.scanTail(linked, beam, scan, segments, snapshot);
         graph.scanLost(scan, segments, snapshot);
         if (scan.isComplete() && lacks(k, found, how, among)) {
@@ -160,14 +165,17 @@ public final class Searcher implements AutoCloseable {
                 : Math.max(k, how.beam());
     }
 
-    /** Whether the graph and the rows that it lacks gave fewer points than there may be: ids that are denied need not be any point's. */
+    /**
+     * Returns whether the approximate search found fewer points than may be available. Denied ids are not subtracted,
+     * because they may not exist in the store.
+     */
     @HotPath
     private boolean lacks(int k, int found, SearchParameters how, long among) {
         long exist = Math.min(store.size(), how.rows() == null ? Long.MAX_VALUE : among);
         return Math.max(found, scan.best().count()) < Math.min(k, exist);
     }
 
-    /** The beam that has as many live nodes in it as one would have in a graph without dead ones. */
+    /** Scales {@code ef} so that the candidate list holds as many live nodes as it would without deletions. */
     @HotPath
     private int amongLive(int beam, long nodes, int linked) {
         long tail = Math.max(0, store.rowCount() - linked);
@@ -176,8 +184,8 @@ public final class Searcher implements AutoCloseable {
     }
 
     /**
-     * The beam that has as many allowed nodes in it as one without a filter would have; 0 if comparing the allowed rows one
-     * by one costs less.
+     * Scales {@code ef} so that the candidate list holds as many allowed nodes as it would without the filter.
+     * Returns 0 if scoring the allowed rows exactly is cheaper.
      */
     @HotPath
     private int filteredBeam(int beam, @Nullable RoaringBitmap allowed, long among) {
@@ -196,7 +204,10 @@ public final class Searcher implements AutoCloseable {
         return graphQuery;
     }
 
-    /** Copies the query off-heap; under cosine it is scaled to length 1 here, and the rows by their stored norm. */
+    /**
+     * Validates the query and copies it off-heap. For cosine, the query is normalized here; rows are scaled by their
+     * stored inverse norm during scoring.
+     */
     @HotPath
     private void prepareQuery(DirectBuffer vector, int offset) {
         double squaredNorm = check.squaredNorm(vector, offset, shape.dimension());
@@ -212,68 +223,74 @@ public final class Searcher implements AutoCloseable {
     }
 
     private static void refuseVector(VectorCheck.Verdict verdict) {
-        throw new VectorsException(Reason.INVALID_VECTOR, "the query is not usable: " + verdict);
+        throw new VectorsException(Reason.INVALID_VECTOR, "invalid query vector: " + verdict);
     }
 
     private static void requireK(int k) {
         if (k < 1 || k > MAX_K) {
-            throw new VectorsException(Reason.INVALID_K, "k " + k + " is not within 1.." + MAX_K);
+            throw new VectorsException(Reason.INVALID_K, "k must be between 1 and " + MAX_K + ", but was " + k);
         }
     }
 
     private static void requireBeam(int beam) {
         if (beam < 0 || beam > MAX_K) {
-            throw new VectorsException(Reason.INVALID_BEAM, "beam " + beam + " is not within 0.." + MAX_K);
+            throw new VectorsException(Reason.INVALID_BEAM, "ef must be between 0 and " + MAX_K + ", but was " + beam);
         }
     }
 
-    /** Results of the last search. */
+    /** Returns the number of results of the last search. */
     public int count() {
         return scan.best().count();
     }
 
-    /** Most significant half of the id of result {@code i}. */
+    /** Returns the high 64 bits of the id of result {@code i}. */
     public long idMost(int i) {
         return scan.best().idMost(Objects.checkIndex(i, count()));
     }
 
-    /** Least significant half of the id of result {@code i}. */
+    /** Returns the low 64 bits of the id of result {@code i}. */
     public long idLeast(int i) {
         return scan.best().idLeast(Objects.checkIndex(i, count()));
     }
 
-    /** Version of result {@code i}. */
+    /** Returns the version of result {@code i}. */
     public long version(int i) {
         return scan.best().version(Objects.checkIndex(i, count()));
     }
 
-    /** Score of result {@code i}; its meaning is {@link Metric}'s. */
+    /** Returns the score of result {@code i}, as defined by the store's {@link Metric}. */
     public float score(int i) {
         float key = scan.best().key(Objects.checkIndex(i, count()));
         return shape.metric() == Metric.EUCLIDEAN ? (float) Math.sqrt(key) : 0 - key;
     }
 
-    /** Whether the last search was exact: certain to have found the k nearest of the points that it was allowed. */
+    /** Returns whether the last search is guaranteed to have found the k nearest points that pass its filters. */
     public boolean exact() {
         return exact && scan.isComplete();
     }
 
-    /** Whether the last search came to its end before its deadline. */
+    /** Returns whether the last search finished before its deadline. */
     public boolean complete() {
         return scan.isComplete();
     }
 
-    /** Beam of the last search, widened for a filter; 0 if the graph was not asked. */
+    /**
+     * Returns the {@code ef} of the last search after scaling for deletions and filters, or 0 if the graph was not
+     * used.
+     */
     public int beam() {
         return beamUsed;
     }
 
-    /** Rows that the last search scanned, deleted ones included; those that the graph expanded are not counted. */
+    /**
+     * Returns the number of rows that the last search scanned, including deleted rows but excluding visited graph
+     * nodes.
+     */
     public long scanned() {
         return scan.scanned();
     }
 
-    /** Frees the query buffer and the place among the readers. */
+    /** Frees the query buffer and releases the reader pin. */
     @Override
     public void close() {
         pin.close();

@@ -4,10 +4,10 @@ import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.unindexed.TailCodes;
 
 /**
- * What a store's searches have beside its rows.
+ * The index structures of a store.
  *
- * @param graph of the rows that are linked
- * @param tail codes of those that are not
+ * @param graph graph over the indexed rows
+ * @param tail quantized codes of the unindexed rows
  */
 record StoreGraph(VectorGraph graph, TailCodes tail) {
 }

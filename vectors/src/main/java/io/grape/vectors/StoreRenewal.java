@@ -8,18 +8,23 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Copies what lives in a store into an empty one, some rows at a time, while the first goes on being written to and read. When all
- * is copied the second one is as good as the first, and without the rows that had died; whoever uses the stores changes over then.
+ * Incrementally copies the live rows of a source store to an empty target while the source continues to serve reads
+ * and writes. On completion the target holds the same points without the previously deleted rows, and the caller
+ * switches to it.
  *
- * <p>Rows keep the numbers of the operations that made them, and are copied in that order, so that the copy goes on counting where
- * the first store is: what is written during the copy is copied as well, because it stands behind the rest. Only a point that
- * is replaced or deleted after its row was copied must be {@link #ended} there. Rows that were dead when it began are left out, so the copy
- * can be read as of its {@link #begun beginning} and later, not as of an earlier moment.
+ * <p>Rows are copied in order and keep their sequence numbers, so the target continues the source's sequence. Rows
+ * written during compaction are appended to the source and are therefore copied too. If a point is overwritten or
+ * deleted after its row was copied, the caller must report it to {@link #ended}. Rows deleted before the
+ * {@linkplain #begun start sequence} are dropped, so the target cannot serve earlier snapshots.
  *
- * <p>Thread: the writer of both stores. Nobody but the builder of its graph reads the second one before {@link #finish}.
+ * <p>Must be used on the writer thread of both stores. Until {@link #finish}, only the target's indexer may read the
+ * target.
  */
 public final class StoreRenewal {
-    /** What a row that is copied counts for, beside one that is passed over: what is written while those are looked at has to be copied too. */
+    /**
+     * Cost of copying a row, relative to a cost of 1 for skipping one. Skipping must progress quickly, because rows
+     * written in the meantime also have to be copied.
+     */
     public static final int COPY_COST = 128;
 
     private final PointStore from;
@@ -30,43 +35,49 @@ public final class StoreRenewal {
     private long next;
 
     /**
-     * @param from written to and read
-     * @param into empty, of the same shape, and made to be read as of {@link #begun} of the first
+     * Creates a compaction.
+     *
+     * @param from the store to compact, which remains in use
+     * @param into an empty store with the same dimension and metric, whose oldest readable sequence is the source's
+     *     {@link #begun}
      */
     public StoreRenewal(PointStore from, PointStore into) {
         if (into.rowCount() > 0
                 || !into.shape().equals(from.shape())
                 || into.rows().oldest() != begun(from)) {
-            throw new IllegalArgumentException(into.directory() + " cannot become a copy of " + from.directory());
+            throw new IllegalArgumentException("cannot compact " + from.directory() + " into " + into.directory() + ": the target must be empty and match the source's dimension, metric and sequence");
         }
         this.from = from;
         this.into = into;
         this.begun = begun(from);
     }
 
-    /** Returns the operation from which on a copy that begins now can be read. Writer only. */
+    /** Returns the oldest sequence that remains readable after a compaction started now. Writer thread only. */
     public static long begun(PointStore from) {
         return from.rows().publishedAcquire();
     }
 
-    /** Returns whether copying would give back more than half of the room, and no less than so many rows. Any thread. */
+    /**
+     * Returns whether deleted rows make up at least two thirds of the store and reach the given minimum. Thread-safe.
+     */
     public static boolean isWorthIt(PointStore store, long leastRows) {
         long live = store.size();
         long dead = store.rowCount() - live;
         return dead >= leastRows && dead >= 2 * live;
     }
 
-    /** Returns whether {@link #copy} would begin without waiting for the id map of the second store, or making it. */
+    /** Returns whether the target's id map is loaded, so that {@link #copy} will not block on it. */
     public boolean isPrepared() {
         return into.idMapIfReady() != null;
     }
 
     /**
-     * Copies the next rows.
+     * Copies the next batch of rows.
      *
-     * @param looks rows that are looked at, at most; one that is copied counts for several
-     * @return whether every row was looked at by now
-     * @throws io.grape.vectors.model.VectorsException BUDGET_EXCEEDED, DISK_FULL, INVALID_VECTOR of a damaged row: give the copy up
+     * @param looks work limit for this call; a skipped row costs 1 and a copied row costs {@link #COPY_COST}
+     * @return whether all source rows have been processed
+     * @throws io.grape.vectors.model.VectorsException with BUDGET_EXCEEDED, DISK_FULL, or INVALID_VECTOR for a
+     *     corrupt row; the compaction must be aborted
      */
     public boolean copy(int looks) {
         Segment[] segments = from.rows().segmentsAcquire();
@@ -98,7 +109,10 @@ public final class StoreRenewal {
         }
     }
 
-    /** Hears that the first store replaced or deleted a point, after it did. Needs no room, so that it cannot fail an entry that is applied. */
+    /**
+     * Deletes the target's copy of a point after the source has overwritten or deleted it. Needs no disk space, so it
+     * cannot fail the log entry being applied.
+     */
     @HotPath
     public void ended(long idMost, long idLeast) {
         if (into.rowCount() > 0) {
@@ -107,19 +121,17 @@ public final class StoreRenewal {
     }
 
     /**
-     * Ends the renewal, after {@link #copy} said that there is no more.
+     * Completes the compaction and verifies the target. Call after {@link #copy} returns true.
      *
-     * @throws VectorsException CORRUPT_FILE if the copy does not hold the same points with the same versions and vectors, by count and hash:
-     *     one of the two is damaged, and the copy is to be given up
+     * @throws VectorsException with CORRUPT_FILE if the point counts or state hashes differ, which means that one of
+     *     the stores is corrupt and the compaction must be aborted
      */
     public void finish() {
         into.follow(from.rows().publishedAcquire());
         if (into.size() != from.size() || into.stateHash() != from.stateHash()) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "a copy of " + from.directory()
-                            + " does not hash like what it was made of: a row is damaged; compare with"
-                            + " the other replicas");
+                    "the compacted copy of " + from.directory() + " differs from the source in point count or hash: " + "a row is corrupt; compare this replica with the others");
         }
     }
 }

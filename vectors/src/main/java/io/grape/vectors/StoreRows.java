@@ -7,7 +7,10 @@ import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.Segment;
 
-/** The rows of a store by number, across segments, as the graph wants them. Any thread that is pinned. */
+/**
+ * Gives the graph access to the rows of a store by store-wide row number. May be used by any thread that holds a
+ * reader pin.
+ */
 final class StoreRows implements RowVectors {
     private static final int NO_SHIFT = -1;
 
@@ -25,31 +28,34 @@ final class StoreRows implements RowVectors {
         this.metric = config.shape().metric();
     }
 
-    /** Rows a segment holds. */
+    /** Returns the number of rows per segment. */
     @HotPath
     int capacity() {
         return capacity;
     }
 
-    /** Segment of a row; a shift where segments are as long as usual, because a division costs as much as a distance. */
+    /**
+     * Returns the segment index of a row. Uses a shift for power-of-two segment sizes, because a division costs as
+     * much as a distance computation.
+     */
     @HotPath
     int segment(int row) {
         return shift == NO_SHIFT ? row / capacity : row >>> shift;
     }
 
-    /** Place of a row within its segment. */
+    /** Returns the ordinal of a row within its segment. */
     @HotPath
     int ordinal(int row) {
         return shift == NO_SHIFT ? row % capacity : row & (capacity - 1);
     }
 
-    /** Number of a row by its place. */
+    /** Returns the store-wide row number for a segment index and ordinal. */
     @HotPath
     int row(int segment, int ordinal) {
         return segment * capacity + ordinal;
     }
 
-    /** Segments as of now; the array is never changed. */
+    /** Returns the current segments. The array is never modified. */
     @HotPath
     Segment[] segments() {
         return rows.segmentsAcquire();
@@ -65,7 +71,7 @@ final class StoreRows implements RowVectors {
         return rows.rowCount();
     }
 
-    /** A segment, and as much payload. */
+    /** Returns the size of one more segment plus an equal amount of payload. */
     @Override
     public long nextFileBytes() {
         return rows.newFileBytes(capacity, rows.segmentBytes());

@@ -3,10 +3,10 @@ package io.grape.vectors;
 import io.grape.platform.HotPath;
 
 /**
- * The k best rows seen so far: a binary heap with the worst on top, in parallel arrays.
+ * Collects the k best rows in a binary heap stored in parallel arrays, with the worst row at the root.
  *
- * <p>A smaller key is better; equal keys are ordered by unsigned id, so that the result does not depend on the order in
- * which rows were seen. One thread.
+ * <p>Smaller keys are better. Ties are broken by unsigned id, so the result does not depend on insertion order. Not
+ * thread-safe.
  */
 final class TopK {
     private float[] keys = {};
@@ -18,9 +18,9 @@ final class TopK {
     private float worst = Float.POSITIVE_INFINITY;
 
     /**
-     * Empties the heap and sets its limit; allocates only when the limit exceeds all before.
+     * Clears the heap and sets its size limit. Allocates only if k exceeds the current capacity.
      *
-     * @param worstKey largest key that has a chance at all
+     * @param worstKey largest acceptable key
      */
     void reset(int k, float worstKey) {
         worst = worstKey;
@@ -34,13 +34,13 @@ final class TopK {
         count = 0;
     }
 
-    /** The key that a row must not exceed to have a chance. */
+    /** Returns the largest key that is still competitive. */
     @HotPath
     float threshold() {
         return count < limit ? worst : keys[0];
     }
 
-    /** Offers a row that {@link #threshold} lets through; drops the worst when there are more than k. */
+    /** Offers a row whose key does not exceed {@link #threshold}. If the heap is full, the worst row is dropped. */
     @HotPath
     void offer(float key, long idMost, long idLeast, long version) {
         if (count < limit) {
@@ -59,7 +59,7 @@ final class TopK {
         }
     }
 
-    /** Orders the rows best first. */
+    /** Sorts the rows best first. */
     @HotPath
     void sort() {
         for (int end = count - 1; end > 0; end--) {
@@ -92,7 +92,7 @@ final class TopK {
         set(parent, key, most, least, version);
     }
 
-    /** Whether (key, id) is worse than the row at {@code index}. */
+    /** Returns whether the given key and id rank after the row at {@code index}. */
     @HotPath
     private boolean worse(float key, long most, long least, int index) {
         if (key != keys[index]) {

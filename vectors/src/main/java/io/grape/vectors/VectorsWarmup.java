@@ -22,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pays for what only the first search and the first store of a process cost: compiling the kernels, loading Chronicle Map.
+ * Performs the one-time initialization that would otherwise delay the first search and the first store: JIT
+ * compilation of the kernels and loading of Chronicle Map.
  *
- * <p>The node runs it on a thread of its own while it starts, so that creating a collection later does not stall the
- * thread that applies the log.
+ * <p>A node runs it on a dedicated thread during startup, so that creating a collection does not stall the apply
+ * thread.
  */
 public final class VectorsWarmup implements Runnable {
     private static final Logger LOGGER = LoggerFactory.getLogger(VectorsWarmup.class);
@@ -43,13 +44,15 @@ public final class VectorsWarmup implements Runnable {
     private final Path parent;
 
     /**
-     * @param parent an existing directory on the disk that will hold stores; a sub-directory is made there and removed
+     * Creates a warm-up task.
+     *
+     * @param parent existing directory on the data disk, in which a temporary subdirectory is created
      */
     public VectorsWarmup(Path parent) {
         this.parent = parent;
     }
 
-    /** Removes what the warm-ups of killed processes left. Before this process warms up. */
+    /** Deletes temporary directories left by processes killed during warm-up. Call before starting a warm-up. */
     public static void removeLeftovers(Path parent) throws IOException {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path directory : found) {
@@ -102,7 +105,7 @@ public final class VectorsWarmup implements Runnable {
     @Override
     public void run() {
         inDirectory(directory -> exercise(config(directory)));
-        LOGGER.info("stores warmed up");
+        LOGGER.info("Store warm-up finished");
     }
 
     private void inDirectory(Consumer<Path> work) {

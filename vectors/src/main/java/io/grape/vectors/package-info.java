@@ -1,9 +1,9 @@
 /**
- * The vector store of a node: points with ids, versions and payloads in off-heap mapped files, and searches over them.
+ * Stores and searches points (id, version, vector and payload) in memory-mapped files.
  *
- * <p>{@link io.grape.vectors.PointStore} is the entry. One thread, the node's apply handler, writes; any number of
- * threads read through {@link io.grape.vectors.Searcher} and {@link io.grape.vectors.PointReader} and never block it.
- * This module knows no network, no Raft and no other part of Grape.
+ * <p>Start with {@link io.grape.vectors.PointStore}. The node's apply thread is the only writer. Any number of
+ * threads read through {@link io.grape.vectors.Searcher} and {@link io.grape.vectors.PointReader} without blocking
+ * it. This module is independent of networking and Raft.
  */
 @NullMarked
 package io.grape.vectors;

@@ -25,13 +25,13 @@ class AnnouncedVectorsTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0} components")
+    @ParameterizedTest(name = "{0} dimensions")
     @ValueSource(ints = {1, 15, 16, 100, 101, 2000})
     void aBatchIsStoredAsItsPointsOneByOneWouldBe(int dimension) {
         float[] all = TestVectors.random(new Random(dimension), COUNT * dimension);
         UnsafeBuffer vectors = buffer(all);
-        try (PointStore together = PointStore.open(config(directory.resolve("together"), dimension, Metric.COSINE));
-                PointStore alone = PointStore.open(config(directory.resolve("alone"), dimension, Metric.COSINE));
+        try (PointStore together = PointStore.open(config(directory.resolve("batched"), dimension, Metric.COSINE));
+                PointStore alone = PointStore.open(config(directory.resolve("unbatched"), dimension, Metric.COSINE));
                 PointReader reader = together.newReader()) {
             put(together, COUNT, 1, Arrays.copyOf(all, dimension));
             put(alone, COUNT, 1, Arrays.copyOf(all, dimension));
@@ -48,7 +48,7 @@ class AnnouncedVectorsTest {
             for (int i = 0; i <= COUNT; i++) {
                 together.delete(0, i, 3);
             }
-            // Each row is taken out of the hash by what is in the file.
+            // Deletion subtracts the hash of the stored bytes, so zero shows that they match the input.
             assertThat(together.stateHash()).isZero();
         }
     }
@@ -85,7 +85,7 @@ class AnnouncedVectorsTest {
         UnsafeBuffer vectors = buffer(TestVectors.random(new Random(1), 3 * TestVectors.SEGMENT_ROWS));
         try (PointStore store = PointStore.open(config(directory, 3, Metric.EUCLIDEAN));
                 PointReader reader = store.newReader()) {
-            // No more of them are read than the segment has rows.
+            // At most one segment's worth of vectors is read from the buffer.
             store.announce(1 << 25, vectors, 0);
             store.upsert(0, 1, 1, vectors, 0, NO_PAYLOAD, 0, 0);
             assertThat(reader.get(0, 1)).isTrue();

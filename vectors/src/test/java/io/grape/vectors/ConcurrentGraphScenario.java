@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A writer, a builder and a reader at once: every result is a point with its own distance, and none comes twice. */
+/**
+ * Runs a writer, an indexer and a searcher concurrently, and checks that results have correct scores and no
+ * duplicates.
+ */
 class ConcurrentGraphScenario {
     private static final int DIMENSION = 12;
     private static final int IDS = 600;

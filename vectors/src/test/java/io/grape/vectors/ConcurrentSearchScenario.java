@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One writer and two readers. Points 0..PERMANENT-1 are replaced all the time and never deleted, so each search that
- * asks for all must return each of them exactly once; others come and go. A vector is a function of (id, version), so
- * a reader can tell a torn or foreign row by its score.
+ * Runs one writer and two readers concurrently. The first {@code PERMANENT} points are overwritten but never deleted,
+ * so an exhaustive search must return each exactly once. The other points are inserted and deleted at random. Vectors
+ * are derived from id and version, so a torn or mismatched row shows up as a wrong score.
  */
 class ConcurrentSearchScenario {
     private static final int DIMENSION = 19;

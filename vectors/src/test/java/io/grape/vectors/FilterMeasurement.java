@@ -17,8 +17,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Run by hand: {@code FilterMeasurement rows dimension beam}. For falling parts of the rows that a filter allows, prints CPU
- * time and recall@10 of what the searcher chooses, and CPU time of comparing the allowed rows, in turns. Clustered data.
+ * Manual benchmark of filtered search on clustered data. For increasingly restrictive filters, prints the CPU time
+ * and recall@10 of the strategy that the searcher chooses, and the CPU time of exact search. The two are interleaved.
+ *
+ * <p>Usage: {@code FilterMeasurement rows dimension ef}
  */
 final class FilterMeasurement {
     private static final int K = 10;
@@ -45,7 +47,7 @@ final class FilterMeasurement {
             while (linked > 0) {
                 linked = collection.buildWork(1_000);
             }
-            System.out.printf("%d rows, %d dimensions, beam %d%n", rows, dimension, beam);
+            System.out.printf("%d rows, %d dimensions, ef %d%n", rows, dimension, beam);
             for (double part : new double[] {1, 0.5, 0.3, 0.2, 0.1, 0.07, 0.05, 0.03, 0.02, 0.01, 0.005, 0.001}) {
                 measure(searcher, part, rows, dimension, beam);
             }
@@ -98,7 +100,7 @@ final class FilterMeasurement {
             exactNs = Math.min(exactNs, exact);
         }
         System.out.printf(
-                "allowed %.3f: chosen %.1f us (graph in %d of %d), recall@10 %.4f; one by one %.1f us%n",
+                "selectivity %.3f: default %.1f us (graph used in %d of %d), recall@10 %.4f; exact %.1f us%n",
                 part, nearNs / 1e3 / QUERIES, graphs, QUERIES, hits / (double) (K * QUERIES), exactNs / 1e3 / QUERIES);
     }
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A file system that is really full, under a store that is told that it is not: what is left then is that each write fails as an
- * exception, and never as a store into a mapping that the disk cannot back, which would end the process. Needs the right to
- * mount a small file system in memory; without it nothing is tested here.
+ * Tests a store on a full file system while its free-space check reports unlimited space. Writes must fail with an
+ * exception and never touch a mapped page that the disk cannot back, which would crash the process. Skipped without
+ * permission to mount a tmpfs.
  */
 class FullDiskTest {
     private static final int DISK_MIB = 24;
@@ -38,7 +38,7 @@ class FullDiskTest {
     void mount() throws Exception {
         disk = Files.createDirectory(directory.resolve("disk"));
         mounted = run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "grape-test", disk.toString());
-        Assumptions.assumeTrue(mounted, "this user may not mount a file system");
+        Assumptions.assumeTrue(mounted, "requires permission to mount a tmpfs");
     }
 
     @AfterEach
@@ -107,7 +107,7 @@ class FullDiskTest {
         store.upsert(0, id, id, vector, 0, vector, 0, 64);
     }
 
-    /** Takes all room but so much. */
+    /** Creates a file that fills the disk except for the given free space. */
     private Path fill(int leftMib) throws IOException {
         Path filler = disk.resolve("filler");
         long bytes = Files.getFileStore(disk).getUsableSpace() - ((long) leftMib << 20);

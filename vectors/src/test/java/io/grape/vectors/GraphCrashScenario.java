@@ -23,23 +23,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A process that adds, removes, links and checkpoints is killed with SIGKILL, in the middle of a checkpoint or of linking; the
- * next one goes on from what is left. After each death the points are those of the last checkpoint, every answer through the
- * graph is right, and nearly all of the nearest are found, before anything is linked again and after.
+ * Kills a writing and indexing process with SIGKILL during a checkpoint or graph insertion, then restarts on the same
+ * files. After each crash the store must match its last checkpoint, and graph searches must return valid results with
+ * high recall both before and after reindexing.
  */
 @Tag("slow")
 class GraphCrashScenario {
     static final int DIMENSION = 8;
     private static final int DEATHS = 2;
     private static final int K = 10;
-    private static final String BEGUN = "checkpoint begins ";
-    private static final String DONE = "checkpoint done ";
+    private static final String BEGUN = "checkpoint started ";
+    private static final String DONE = "checkpoint finished ";
 
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{1}, killed in the middle of a {0}")
-    @CsvSource({"checkpoint, EUCLIDEAN", "turn of linking, EUCLIDEAN", "turn of linking, DOT"})
+    @ParameterizedTest(name = "{1}, killed during {0}")
+    @CsvSource({"checkpoint, EUCLIDEAN", "indexing, EUCLIDEAN", "indexing, DOT"})
     void whatADeadProcessLeftIsRightAndGoesOn(String when, Metric metric) throws Exception {
         long reached = 0;
         for (int death = 1; death <= DEATHS; death++) {
@@ -49,7 +49,10 @@ class GraphCrashScenario {
         }
     }
 
-    /** Returns the last checkpoint that was said to be durable. */
+    /**
+     * Kills the child after it prints the trigger the given number of times. Returns the last checkpoint position
+     * that it reported durable.
+     */
     private long killWhen(String line, int times, long before, Metric metric) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -74,7 +77,7 @@ class GraphCrashScenario {
                     break;
                 }
             }
-            assertThat(seen).as("lines of the child").isEqualTo(times);
+            assertThat(seen).as("trigger lines printed by the child process").isEqualTo(times);
         } finally {
             process.destroyForcibly().waitFor();
         }
@@ -85,7 +88,7 @@ class GraphCrashScenario {
         return directory.resolve("store");
     }
 
-    /** Returns the position of the state that was found. */
+    /** Reopens and verifies the store, and returns the recovered checkpoint position. */
     private long check(int death, Metric metric) {
         try (VectorCollection collection = open(store(), metric);
                 Searcher near = collection.newSearcher();
@@ -94,7 +97,7 @@ class GraphCrashScenario {
             Map<Long, Long> model = Operations.model(position);
             assertThat(collection.points().size()).isEqualTo(model.size());
             assertThat(collection.stats().indexedRows())
-                    .as("kept rows of the graph")
+                    .as("indexed rows after recovery")
                     .isPositive();
             compare(near, exact, model, death, metric);
             int turns = 0;
@@ -108,11 +111,11 @@ class GraphCrashScenario {
     }
 
     private static void compare(Searcher near, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
-        // 48 checks of a good build had 0.99 at least; one that ignores what a death leaves has 0.86 to 0.88.
+        // Recall is about 0.99 with graph recovery and about 0.87 without it.
         assertThat(recall(near, exact, model, seed, metric)).isGreaterThan(0.95);
     }
 
-    /** Returns the share of the nearest that are found; every answer must be right. */
+    /** Validates every result against the model and returns the recall. */
     static double recall(Searcher near, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
         Random random = new Random(seed);
         int hits = 0;
@@ -143,7 +146,7 @@ class GraphCrashScenario {
                 config(directory, DIMENSION, metric), VectorCollectionTest.index(DIMENSION, 100, 10_000));
     }
 
-    /** Operation n does the same in every process. */
+    /** A deterministic workload: operation n is the same in every process. */
     static final class Operations {
         private static final int IDS = 900;
 
@@ -182,7 +185,7 @@ class GraphCrashScenario {
         }
     }
 
-    /** The process that is killed. */
+    /** Entry point of the child process that the test kills. */
     static final class Child {
         private static final int OPERATIONS_A_CHECKPOINT = 400;
 
@@ -213,7 +216,7 @@ class GraphCrashScenario {
             }
         }
 
-        /** However few turns the builder gets afterwards, there is a graph that its death may damage. */
+        /** Ensures that a graph exists at the time of the crash, however little the indexing thread runs afterwards. */
         private static long linkedFromTheBeginning(VectorCollection collection, IndexBuilder builder) {
             long n = collection.points().checkpointPosition();
             for (int i = 0; i < OPERATIONS_A_CHECKPOINT; i++) {

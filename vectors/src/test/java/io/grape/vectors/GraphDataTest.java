@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The graph beside the exact search over kinds of data that break indexes, from 1 to 4096 dimensions. Each result must be
- * a point with its own score, no point may come twice, and as many must come as the exact search finds. Where the kind allows
- * it, nearly all must be as near as the exact ones; equal scores count as equal whatever their ids.
+ * Compares graph search with exact search on adversarial distributions of 1 to 4096 dimensions. Results must have
+ * exact scores, contain no duplicates, and be as many as exact search returns. Recall must reach the minimum for the
+ * distribution, with tied scores counted as hits.
  */
 class GraphDataTest {
     private static final int K = 10;
@@ -32,7 +32,7 @@ class GraphDataTest {
     @TempDir
     Path directory;
 
-    /** Kinds of data, and the least part of the results that has to be as near as the exact ones. */
+    /** Data distributions, each with its minimum recall. */
     enum Kind {
         RANDOM(0.9) {
             @Override
@@ -186,6 +186,6 @@ class GraphDataTest {
                 return i;
             }
         }
-        throw new AssertionError("found point " + id + ", which is not alive");
+        throw new AssertionError("search returned point " + id + ", which is not live");
     }
 }

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Stores that are opened at a state which the lists of their graph are ahead of, as after a death: a close forces and checkpoints
- * nothing. Searches must find what they found at that state, before anything is linked again and after.
+ * Reopens a store at a state older than its graph's neighbor lists, as happens after a crash. Closing simulates the
+ * crash because it does not checkpoint. Searches must find all points of the recovered state, both before and after
+ * reindexing.
  */
 class GraphDeathTest {
     private static final int DIMENSION = 8;
@@ -107,7 +108,10 @@ class GraphDeathTest {
         assertAllAreFound();
     }
 
-    /** The store is as at the death; of the graph there are dead rows, and the sweeps had emptied their lists. */
+    /**
+     * The store reopens at its latest state, but the graph checkpoint covers only deleted rows, whose neighbor lists
+     * have been cleared.
+     */
     @Test
     void whatReplacedAllRowsOfTheGraphIsFoundWhenItIsLinkedAgain() {
         StoreManifest image;
@@ -172,25 +176,28 @@ class GraphDeathTest {
         try (PointStore store = open();
                 GraphIndexer indexer = store.newIndexer(graphConfig())) {
             assertThat(store.size()).isEqualTo(POINTS);
-            assertThat(found(store)).as("before anything is linked again").isEqualTo(POINTS);
+            assertThat(found(store)).as("before reindexing").isEqualTo(POINTS);
             for (long before = indexer.backlog(); indexer.buildWork(30) > 0; before = indexer.backlog()) {
                 if (indexer.backlog() != before) {
-                    assertThat(found(store)).as("while it is linked again").isEqualTo(POINTS);
+                    assertThat(found(store)).as("during reindexing").isEqualTo(POINTS);
                 }
             }
             assertThat(indexer.backlog()).isZero();
-            assertThat(found(store)).as("when all is linked again").isEqualTo(POINTS);
+            assertThat(found(store)).as("after reindexing").isEqualTo(POINTS);
             store.checkpoint(1);
             assertThat(indexer.isChanged()).isFalse();
         }
         try (PointStore store = open();
                 GraphIndexer indexer = store.newIndexer(graphConfig())) {
             assertThat(indexer.backlog()).isZero();
-            assertThat(found(store)).as("at the next start").isEqualTo(POINTS);
+            assertThat(found(store)).as("after another restart").isEqualTo(POINTS);
         }
     }
 
-    /** Points that are the nearest to their own vectors, as a search says, each answer without a point that comes twice. */
+    /**
+     * Counts the points that rank first in a search for their own vector, and asserts that results have no
+     * duplicates.
+     */
     private static int found(PointStore store) {
         int found = 0;
         try (Searcher searcher = store.newSearcher()) {
@@ -222,7 +229,7 @@ class GraphDeathTest {
         return new GraphConfig(DIMENSION, 256, 64, 64, 1);
     }
 
-    /** Around one of twenty centres. */
+    /** Returns a vector from one of 20 clusters. */
     private static float[] vector(int id) {
         Random centre = new Random(id % 20);
         Random own = new Random(id * 31L + 7);

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A graph's files that are damaged, cut, missing or of another version: it is built again, and no answer is wrong. */
+/**
+ * Tests that a graph whose files are corrupt, truncated, missing or of another format version is rebuilt, and that
+ * search results stay valid.
+ */
 class GraphFilesTest {
     private static final int DIMENSION = 6;
     private static final int POINTS = 300;
@@ -42,8 +45,8 @@ class GraphFilesTest {
 
     @BeforeEach
     void makeAWholeOne() {
-        whole = directory.resolve("whole");
-        broken = directory.resolve("broken");
+        whole = directory.resolve("intact");
+        broken = directory.resolve("corrupt");
         try (PointStore store = PointStore.open(config(whole, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION))) {
             for (int id = 0; id < POINTS; id++) {
@@ -88,7 +91,7 @@ class GraphFilesTest {
                 try (FileChannel channel = FileChannel.open(broken.resolve(name), StandardOpenOption.WRITE)) {
                     channel.truncate(kept);
                 }
-                assertThat(openAndSearch()).as("%s cut to %d", name, kept).isZero();
+                assertThat(openAndSearch()).as("%s truncated to %d bytes", name, kept).isZero();
             }
             copy();
             Files.delete(broken.resolve(name));
@@ -128,12 +131,12 @@ class GraphFilesTest {
     void aManifestThatTheDiskDoesNotGiveIsAsGoodAsNone() throws IOException {
         copy();
         Files.delete(broken.resolve("graph.manifest"));
-        // No page of a process begins at address 0: a read there ends as one of a bad block does, with EIO.
+        // Address 0 is never mapped, so reading it fails with EIO, like a bad block.
         Files.createSymbolicLink(broken.resolve("graph.manifest"), Path.of("/proc/self/mem"));
         assertThat(openAndSearch()).isZero();
     }
 
-    /** A mapping that reaches behind a file's end gives the same signal as a page that the disk does not give. */
+    /** Accessing a mapping beyond the end of the file raises the same signal (SIGBUS) as an unreadable page. */
     @Test
     void aPageOfNodesThatTheDiskDoesNotGiveIsFoundAndTheNextOpeningBuildsAgain() throws IOException {
         copy();
@@ -146,7 +149,7 @@ class GraphFilesTest {
                     .isInstanceOfSatisfying(
                             VectorsException.class,
                             damage -> assertThat(damage.reason()).isEqualTo(Reason.CORRUPT_FILE))
-                    .hasMessageContainingAll("graph-0", "offset", "built again at the next start");
+                    .hasMessageContainingAll("graph-0", "offset", "rebuilt on restart");
             channel.write(ByteBuffer.allocate(1), length - 1);
         }
         assertThat(openAndSearch()).isZero();
@@ -154,7 +157,7 @@ class GraphFilesTest {
 
     @Test
     void damagedCodesAreMadeAgainFromTheirRows() throws IOException {
-        // At six components a code is one line; the first file holds 256 of them, the second one the other 44.
+        // With 6 dimensions, a code takes one cache line. The first file holds 256 codes and the second holds 44.
         for (String name : List.of("graph-0", "graph-1")) {
             copy();
             int nodes = name.equals("graph-0") ? 256 : POINTS - 256;
@@ -172,7 +175,7 @@ class GraphFilesTest {
         return Arrays.copyOfRange(file, HEADER_BYTES, HEADER_BYTES + 64 * nodes);
     }
 
-    /** Returns the rows that the opened graph covers; every answer before and after linking must be right. */
+    /** Validates search results before and after indexing, and returns the number of rows that were indexed on open. */
     private long openAndSearch() {
         try (PointStore store = PointStore.open(config(broken, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));

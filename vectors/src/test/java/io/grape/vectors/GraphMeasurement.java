@@ -16,9 +16,11 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Run by hand: {@code GraphMeasurement base queries truth dimension metric buildBeam threads}; raw little-endian float32
- * rows, and for each query the numbers of its 100 nearest rows. Prints CPU seconds of the build, then for a range of
- * beams recall@10 and queries per second of CPU time of one thread.
+ * Manual benchmark of graph construction and search. Prints the CPU time of the build, then recall@10 and
+ * single-threaded queries per CPU second for a range of {@code ef} values.
+ *
+ * <p>Usage: {@code GraphMeasurement base queries truth dimension metric efConstruction threads}. The vector files
+ * hold raw little-endian float32 rows. The ground truth file lists the 100 nearest row numbers for each query.
  */
 final class GraphMeasurement {
     private static final int K = 10;
@@ -48,7 +50,7 @@ final class GraphMeasurement {
                 store.upsert(0, row, 1, vector, 0, vector, 0, 0);
             }
             build(indexer, Integer.parseInt(arguments[6]), rows);
-            System.out.printf("%d MB of files in all%n", store.stats().fileBytes() >> 20);
+            System.out.printf("total file size %d MiB%n", store.stats().fileBytes() >> 20);
             for (int beam : new int[] {20, 30, 40, 60, 80, 100, 140, 200, 300, 400, 500, 600, 800, 1200}) {
                 measure(searcher, queries, truth, dimension, beam);
             }
@@ -88,7 +90,7 @@ final class GraphMeasurement {
             sum += cpu[i];
         }
         System.out.printf(
-                "build %d rows, %d threads: cpu %.1f s in all, wall %.1f s%n",
+                "build %d rows, %d threads: total CPU %.1f s, wall %.1f s%n",
                 rows, threads, sum / 1e9, (System.nanoTime() - wall) / 1e9);
     }
 
@@ -124,7 +126,7 @@ final class GraphMeasurement {
             allocated = THREADS.getCurrentThreadAllocatedBytes() - allocated;
         }
         System.out.printf(
-                "beam %d: recall@10 %.4f, %.0f queries per cpu second, %.1f B a query%n",
+                "ef %d: recall@10 %.4f, %.0f queries per CPU second, %.1f B allocated per query%n",
                 beam, hits / (double) (K * count), count * 1e9 / best, allocated / (double) count);
     }
 

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The power goes while a graph grows in mapped files: page by page there is what was forced or what was stored since, as chance has it;
- * the graph's checkpoint may be newer than that of the points, or older. Afterwards the points are those of the points' checkpoint, no
- * answer through the graph is wrong, most of the nearest are found, and the replay ends where the process that died would have.
+ * Simulates power loss while a memory-mapped graph grows. Each page randomly holds either its last synced or its
+ * latest contents, and the graph checkpoint may be newer or older than the store checkpoint. After recovery the
+ * points must match the store checkpoint, searches must return valid results with adequate recall, and log replay
+ * must reach the state before the failure.
  */
 class GraphPowerCutScenario {
     private static final int PAGE_BYTES = 4096;
@@ -32,10 +33,10 @@ class GraphPowerCutScenario {
     @TempDir
     Path directory;
 
-    /** What the disk surely holds: of each file the bytes when it was forced last. Files that were never forced may be missing. */
+    /** Contents of each file at its last sync. Files that were never synced may be lost. */
     private final Map<String, byte[]> forced = new TreeMap<>();
 
-    /** What a power cut of a round left, and the points' checkpoint in it. */
+    /** The files left by a power loss, their checkpoint position, and the last operation applied before it. */
     private record Left(Path image, long position, long until) {}
 
     @Test
@@ -45,20 +46,20 @@ class GraphPowerCutScenario {
         List<Left> cuts = new ArrayList<>();
         long n = 0;
         try (VectorCollection collection = GraphCrashScenario.open(store, Metric.EUCLIDEAN)) {
-            // Made with the store, and durable before it is used.
+            // The manifest is synced when the store is created.
             force(store, "manifest");
             for (int round = 0; round < ROUNDS; round++) {
                 long checkpoint = n;
                 n = goOn(collection, n, random);
                 cuts.add(cut(store, "between-" + round, random, checkpoint, n));
-                // The graph's own checkpoint: its files first, then its manifest.
+                // A graph checkpoint syncs the node files and then the graph manifest.
                 force(store, "graph-");
                 cuts.add(cut(store, "nodes-" + round, random, checkpoint, n));
                 collection.requestIndexCheckpoint();
                 collection.buildWork(1);
                 force(store, "graph");
                 cuts.add(cut(store, "graph-" + round, random, checkpoint, n));
-                // That of the points: rows, their manifest, then the graph's once more.
+                // A store checkpoint syncs the rows, then the store manifest, then the graph.
                 n = goOn(collection, n, random);
                 collection.checkpoint(n);
                 force(store, "segment");
@@ -74,14 +75,14 @@ class GraphPowerCutScenario {
         for (Left left : cuts) {
             kept += check(left, recalls) ? 1 : 0;
         }
-        // Edges of pages that were not forced are lost: that costs a little of what is found, and never what is right.
+        // Edges on unsynced pages are lost. That lowers recall slightly but never produces invalid results.
         assertThat(recalls.getMin()).as("%s", recalls).isGreaterThan(0.75);
         assertThat(recalls.getAverage()).as("%s", recalls).isGreaterThan(0.9);
-        // Not for nothing: most graphs go on, and are not only built again.
+        // Most graphs must be reused rather than rebuilt, or the test would not exercise recovery.
         assertThat(kept).isGreaterThan(cuts.size() * 3 / 4);
     }
 
-    /** Applies operations and links as many of their rows as comes; returns the last operation. */
+    /** Applies a batch of operations with randomly interleaved indexing, and returns the last operation number. */
     private static long goOn(VectorCollection collection, long from, Random random) {
         long n = from;
         for (int i = 0; i < OPERATIONS; i++) {
@@ -93,7 +94,7 @@ class GraphPowerCutScenario {
         return n;
     }
 
-    /** From here on all that files of this name hold, and that there are no others of it, is on the disk. */
+    /** Records the current set and contents of the files with this prefix as durable. */
     private void force(Path store, String prefix) throws IOException {
         forced.keySet().removeIf(name -> name.startsWith(prefix));
         forced.putAll(contents(store, prefix));
@@ -119,7 +120,7 @@ class GraphPowerCutScenario {
             byte[] sure = forced.get(file.getKey());
             boolean durable = sure != null || isDurableOnceMade(file.getKey());
             if (file.getKey().startsWith("ids") || (!durable && random.nextBoolean())) {
-                // The id map is made from the rows; the name of a file that was never forced may be gone.
+                // The id map is rebuilt from the rows. A file that was never synced may lose its directory entry.
                 continue;
             }
             Files.write(image.resolve(file.getKey()), pages(sure, file.getValue(), file.getKey(), random));
@@ -127,12 +128,15 @@ class GraphPowerCutScenario {
         return new Left(image, position, until);
     }
 
-    /** Forced, its name too, before anybody goes on. */
+    /** Returns whether the file and its directory entry are synced as part of its creation. */
     private static boolean isDurableOnceMade(String name) {
         return name.endsWith("manifest") || name.equals("graph.changed");
     }
 
-    /** A manifest is replaced as a whole, when it was forced under another name; all else is stored to in place. */
+    /**
+     * Returns a file's contents after power loss. Manifests are replaced by atomic rename; other files are modified
+     * in place, page by page.
+     */
     private static byte[] pages(byte[] sure, byte[] live, String name, Random random) {
         if (name.endsWith("manifest")) {
             return sure == null ? live : sure;
@@ -146,7 +150,7 @@ class GraphPowerCutScenario {
         return left;
     }
 
-    /** Returns whether there was a graph at once. */
+    /** Verifies recovery and replay, and returns whether the existing graph was reused. */
     private static boolean check(Left left, DoubleSummaryStatistics recalls) {
         try (VectorCollection collection = GraphCrashScenario.open(left.image(), Metric.EUCLIDEAN);
                 Searcher near = collection.newSearcher();
@@ -158,7 +162,7 @@ class GraphPowerCutScenario {
             if (!model.isEmpty()) {
                 recalls.accept(GraphCrashScenario.recall(near, exact, model, 1, Metric.EUCLIDEAN));
             }
-            // The replay of the log, linked as it comes.
+            // Replay the log with interleaved indexing.
             for (long n = left.position() + 1; n <= left.until(); n++) {
                 Operations.apply(collection, n);
                 collection.buildWork(1);

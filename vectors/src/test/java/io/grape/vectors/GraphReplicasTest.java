@@ -15,10 +15,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two replicas that apply the same operations and have linked all of them give the same approximate answers. */
+/** Tests that replicas return identical approximate results once they have applied and indexed the same operations. */
 class GraphReplicasTest {
     private static final int DIMENSION = 10;
-    /** Enough for several sweeps. */
+    /** Large enough to trigger several graph maintenance passes. */
     private static final int POINTS = 1_600;
 
     @TempDir
@@ -40,8 +40,8 @@ class GraphReplicasTest {
     }
 
     /**
-     * Replicas with and without SIMD must build the same graph. Among points of few different
-     * components many are equally far from each other but for rounding.
+     * Points on a coarse grid have many distances that differ only by rounding, which exposes any difference between
+     * SIMD and scalar arithmetic.
      */
     @Test
     void whateverRowWasTheFirstToBeLinkedWithVectors() throws IOException {
@@ -56,7 +56,9 @@ class GraphReplicasTest {
         }
     }
 
-    /** Codes and edges of points whose components are tenths. */
+    /**
+     * Indexes points whose coordinates are multiples of 0.1, and returns the codes and edges in the first node file.
+     */
     private byte[] graphOfCoarse(String name) throws IOException {
         Random data = new Random(19);
         float[] vector = new float[DIMENSION];

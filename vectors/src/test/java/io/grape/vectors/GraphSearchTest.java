@@ -48,7 +48,7 @@ class GraphSearchTest {
         }
     }
 
-    /** The second of them only shows when the first does not count any more. */
+    /** The smaller outlier is detectable only after the larger one has been excluded. */
     @Test
     void hugeVectorsAmongTheFirstDoNotKeepTheOthersFromBeingFound() {
         int dimension = 24;
@@ -224,7 +224,10 @@ class GraphSearchTest {
         return vector;
     }
 
-    /** Rows of data/glove-20k.gvec: a float32 scale, then signed 16-bit steps, behind a header of 64 bytes. */
+    /**
+     * Reads data/glove-20k.gvec. After a 64-byte header, each row is a float32 scale followed by signed 16-bit
+     * values.
+     */
     private static float[][] words(int rows, int dimension) throws IOException {
         ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(Path.of("../data/glove-20k.gvec")))
                 .order(ByteOrder.LITTLE_ENDIAN);

@@ -21,9 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A writer, two builders and two searchers at once, with all kinds of searches. Each result must be a version of a point that
- * lived at some moment of the search, with its own distance; none may come twice; and what lived throughout must be found by an
- * exact search. {@code -Dgrape.stress.operations=5000000} makes it a long run.
+ * Runs a writer, two indexers and two searchers concurrently, with approximate, exact and filtered searches. Each
+ * result must be a version that was live at some time during the search, with the correct score and no duplicates.
+ * Exact search must find every point that was live throughout. Use {@code -Dgrape.stress.operations=5000000} for a
+ * long run.
  */
 class GraphStressScenario {
     private static final int DIMENSION = 9;
@@ -33,10 +34,10 @@ class GraphStressScenario {
     @TempDir
     Path directory;
 
-    /** Of each id: the version that lives, or the negative number of the operation that removed it. Set when it is done. */
+    /** Version of the last completed write for each id, negated for a delete. */
     private final AtomicLongArray done = new AtomicLongArray(IDS);
 
-    /** The same, set before the operation begins. */
+    /** Version of the last started write for each id, negated for a delete. */
     private final AtomicLongArray begun = new AtomicLongArray(IDS);
 
     private final AtomicBoolean ended = new AtomicBoolean();

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a graph whose points are replaced, and of one that is closed and opened. */
+/** Tests graph maintenance under overwrites and deletes, and reopening of a persisted graph. */
 class GraphUpkeepTest {
     private static final int DIMENSION = 16;
-    /** More of them make the turnovers a long run. */
+    /** Increase for a long-running churn test. */
     private static final int POINTS = Integer.getInteger("grape.turnover.points", 1_000);
 
     private static final int K = 10;
@@ -51,7 +51,7 @@ class GraphUpkeepTest {
                 store.delete(0, id, 2);
             }
             GraphSearchTest.drain(indexer);
-            // A few may have died since the last sweep, or be too few for one.
+            // Some deleted nodes may remain: those deleted after the last pass, or too few to trigger one.
             assertThat(indexer.nodes()).isBetween(200L, Math.max(350L, POINTS / 16));
             try (GraphSearcher searcher =
                     new GraphSearcher(Objects.requireNonNull(store.graph()).graph())) {
@@ -86,7 +86,7 @@ class GraphUpkeepTest {
                 nodes = indexer.nodes();
             }
             assertThat(indexer.backlog()).isZero();
-            // The first few are linked before it is noticed that they are in vain.
+            // A few obsolete rows are inserted before the indexer starts skipping them.
             assertThat(linked).isBetween(1_000L, 1_300L);
             assertThat(recall(store, new Random(12))).isGreaterThan(0.9);
         }
@@ -110,7 +110,7 @@ class GraphUpkeepTest {
             GraphSearchTest.drain(indexer);
             searcher.search(buffer(clustered(random)), 0, K, 100);
             assertThat(searcher.beam()).isEqualTo(100);
-            // Too few for a sweep.
+            // Too few deletions to trigger graph maintenance.
             for (int id = 0; id < 90; id++) {
                 store.delete(0, id, 2);
             }
@@ -120,7 +120,7 @@ class GraphUpkeepTest {
                 store.delete(0, id, 2);
             }
             searcher.search(buffer(clustered(random)), 0, K, 100);
-            assertThat(searcher.beam()).as("at most twice").isEqualTo(200);
+            assertThat(searcher.beam()).as("capped at twice the requested ef").isEqualTo(200);
         }
     }
 
@@ -145,7 +145,7 @@ class GraphUpkeepTest {
                 GraphIndexer indexer = store.newIndexer(graphConfig());
                 Searcher searcher = store.newSearcher()) {
             assertThat(store.checkpointPosition()).isEqualTo(7);
-            assertThat(indexer.backlog()).as("lost with the rows that are gone").isLessThan(POINTS / 50);
+            assertThat(indexer.backlog()).as("nodes left unreachable by the rollback").isLessThan(POINTS / 50);
             assertThat(recall(store, new Random(15))).isGreaterThan(before - 0.02);
             float[] last = clustered(random);
             for (int id = POINTS; id < POINTS + 300; id++) {
@@ -179,7 +179,7 @@ class GraphUpkeepTest {
                 GraphIndexer indexer = store.newIndexer(graphConfig())) {
             assertThat(store.size()).isEqualTo(400);
             assertThat(indexer.indexed()).isEqualTo(400);
-            assertThat(indexer.backlog()).as("lost with the rows that are gone").isLessThan(400 / 5);
+            assertThat(indexer.backlog()).as("nodes left unreachable by the rollback").isLessThan(400 / 5);
             assertThat(recall(store, new Random(22))).isGreaterThan(0.9);
             for (int id = 400; id < 600; id++) {
                 put(store, id, 2, clustered(random));
@@ -274,7 +274,7 @@ class GraphUpkeepTest {
 
     private static double recall(PointStore store, Random random) {
         int hits = 0;
-        // A long run is to tell half a point from one.
+        // Long runs use enough queries to resolve half a percentage point of recall.
         int queries = Math.max(100, POINTS / 50);
         try (Searcher approximate = store.newSearcher();
                 Searcher exact = store.newSearcher()) {

@@ -43,10 +43,13 @@ class IdMapGrowthTest {
             assertThat(directory.resolve("ids.clean")).doesNotExist();
             check(store, versions);
         }
-        assertThat(onlyMap()).as("taken as it was").isEqualTo(map).isNotEqualTo(directory.resolve("ids-0"));
+        assertThat(onlyMap()).as("map file is reused").isEqualTo(map).isNotEqualTo(directory.resolve("ids-0"));
     }
 
-    /** Of each point there is one row, whatever of it was copied before it was replaced, removed or came back. */
+    /**
+     * Each id must map to its latest row, even if it was copied to the new map before being overwritten, deleted or
+     * reinserted.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void whatChangesWhileALargerMapIsFilledIsInIt(int seed) {
@@ -55,7 +58,8 @@ class IdMapGrowthTest {
         Map<Long, Long> versions = new HashMap<>();
         try (PointStore store = PointStore.open(config)) {
             long version = 0;
-            // Twice the size each time, so that there is much to copy and little to keep the copying thread company.
+            // Double the id range each round, so that each resize copies many entries relative to the concurrent
+            // writes.
             for (int points = 100; points <= 4_000; points *= 2) {
                 for (int i = 0; i < 3 * points; i++) {
                     version++;
@@ -135,7 +139,7 @@ class IdMapGrowthTest {
         }
     }
 
-    /** That takes most of a second for a million points, and the thread that applies entries drops collections. */
+    /** Writing the marker takes nearly a second per million points, and collections are dropped on the apply thread. */
     @Test
     void theMapOfAStoreThatIsDiscardedIsNotVouchedFor() {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
@@ -149,7 +153,7 @@ class IdMapGrowthTest {
         }
     }
 
-    /** The reader stands for a builder in the middle of a checkpoint of its graph, which the writer must not wait for. */
+    /** The reader pin simulates an indexer that is checkpointing the graph. The writer must not wait for it. */
     @Test
     @Timeout(60)
     void whatIsLeftOfADiscardWaitsForReadersInPlaceOfTheWriter() throws InterruptedException {
@@ -167,7 +171,7 @@ class IdMapGrowthTest {
         PointStore.open(config).close();
     }
 
-    /** The disk may be full when a store is closed, and be so until it is. */
+    /** Closing must succeed on a full disk, because space may not be freed until the store is closed. */
     @Test
     void aStoreWhoseMapCannotBeVouchedForIsClosedAllTheSame() throws IOException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
@@ -175,7 +179,7 @@ class IdMapGrowthTest {
         try (PointStore store = PointStore.open(config)) {
             put(store, 1, 1, 1, 1);
             store.checkpoint(1);
-            // Nothing can be written there.
+            // A directory at the marker's path makes the write fail.
             Files.createDirectory(voucher);
         }
         Files.delete(voucher);

@@ -14,13 +14,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store whose rows have room left, and whose id map has none to grow into. */
+/** Tests a store that has space for more rows but not for a larger id map. */
 class IdMapRoomTest {
     private static final int ID_ENTRIES = 1 << 10;
-    /** All in one segment. */
+    /** All rows fit in one segment. */
     private static final int ROWS = 1 << 13;
 
-    /** Less than a larger id map takes. */
+    /** Too small for a resized id map. */
     private static final int BYTES_LEFT = 2_000;
 
     @TempDir
@@ -43,9 +43,9 @@ class IdMapRoomTest {
                 path -> freeBytes);
     }
 
-    /** What rows and the first id map take, and little more. */
+    /** Returns a configuration whose budget barely covers the rows and the initial id map. */
     private PointStoreConfig tight() {
-        try (PointStore store = PointStore.open(config("roomy", 1L << 30))) {
+        try (PointStore store = PointStore.open(config("unconstrained", 1L << 30))) {
             put(store, 0, 1, 1, 1);
             return config("tight", store.fileBytes() + BYTES_LEFT);
         }
@@ -97,7 +97,7 @@ class IdMapRoomTest {
             points = putWhatIsAdmitted(store);
             store.checkpoint(1);
         }
-        // As after a death.
+        // Simulate a crash.
         Files.delete(config.directory().resolve("ids.clean"));
         try (PointStore store = PointStore.open(config)) {
             assertThat(store.size()).isEqualTo(points);
@@ -105,12 +105,12 @@ class IdMapRoomTest {
         }
     }
 
-    /** Between the question and the last of the points the map comes to where it would like to grow. */
+    /** The map reaches its resize threshold between the capacity check and the last admitted write. */
     @Test
     void aLargerMapDoesNotTakeTheRoomOfRowsThatWereAdmitted() {
         int rows = 704;
         long larger = 2L * ID_ENTRIES * 64;
-        PointStoreConfig roomy = config("roomy", 1L << 30, rows);
+        PointStoreConfig roomy = config("unconstrained", 1L << 30, rows);
         long budget;
         try (PointStore store = PointStore.open(roomy)) {
             put(store, 0, 1, 1, 1);

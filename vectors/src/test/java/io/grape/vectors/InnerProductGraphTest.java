@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The graph of a store of inner products, beside the exact search. Rows lie around some centres, and their lengths differ severalfold. */
+/**
+ * Compares graph search with exact search under the dot product metric, on clustered vectors whose norms vary
+ * severalfold.
+ */
 class InnerProductGraphTest {
     private static final int DIMENSION = 48;
     private static final int POINTS = 3_000;
@@ -51,7 +54,7 @@ class InnerProductGraphTest {
                 .isGreaterThan(0.93);
     }
 
-    @ParameterizedTest(name = "times {0}")
+    @ParameterizedTest(name = "scale {0}")
     @ValueSource(floats = {1e-15f, 1e15f})
     void theUnitOfLengthDoesNotMatter(float unit) {
         assertThat(recall(DIMENSION, id -> scaled(row(DIMENSION), unit), () -> row(DIMENSION)))
@@ -68,7 +71,7 @@ class InnerProductGraphTest {
             float[] query = row(DIMENSION);
             searcher.search(buffer(query), 0, 1, BEAM);
             long best = searcher.idLeast(0);
-            // So many that rows of distances would be given codes.
+            // Enough unindexed rows to trigger quantization under the other metrics.
             fill(store, 300, POINTS, id -> scaled(row(DIMENSION), 1e-3f));
             put(store, POINTS, 1, scaled(query.clone(), 100));
             indexer.codeTail();

@@ -9,10 +9,12 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Run by hand: {@code OpeningMeasurement build directory rows dimension changes}, which ends without a checkpoint of so many
- * replacements, all linked, then {@code OpeningMeasurement open directory rows dimension}: prints what the first opening of a process takes,
- * how many nodes are lost, searches with them and without, in microseconds, and how long it takes to link them again. The narrow
- * build beam is for the sake of the time it takes.
+ * Manual benchmark of crash recovery. Uses a small {@code efConstruction} to keep the build short.
+ *
+ * <p>First run {@code OpeningMeasurement build directory rows dimension overwrites}, which indexes the overwrites and
+ * halts without checkpointing them. Then run {@code OpeningMeasurement open directory rows dimension}, which prints
+ * the time to open the store in a cold JVM, the number of unreachable nodes, the time to reindex them, and the search
+ * latency before and after.
  */
 final class OpeningMeasurement {
     private static final int K = 10;
@@ -50,7 +52,7 @@ final class OpeningMeasurement {
             TestVectors.put(store, random.nextInt(rows), 2, clustered(random, dimension));
         }
         drain(indexer);
-        System.out.printf("%d rows, %d linked after the checkpoint%n", rows, changes);
+        System.out.printf("%d rows, %d indexed after the checkpoint%n", rows, changes);
         Runtime.getRuntime().halt(0);
     }
 
@@ -61,13 +63,13 @@ final class OpeningMeasurement {
             try (GraphIndexer indexer = store.newIndexer(graph);
                     Searcher searcher = store.newSearcher()) {
                 long ready = System.nanoTime();
-                System.out.printf("points opened in %.1f ms, graph in %.1f ms%n", ms(start, opened), ms(opened, ready));
-                System.out.printf("lost %d of %d%n", indexer.backlog(), indexer.indexed());
+                System.out.printf("store opened in %.1f ms, graph in %.1f ms%n", ms(start, opened), ms(opened, ready));
+                System.out.printf("unreachable nodes: %d of %d%n", indexer.backlog(), indexer.indexed());
                 search(searcher, dimension);
                 search(searcher, dimension);
                 long begun = System.nanoTime();
                 drain(indexer);
-                System.out.printf("linked again in %.1f ms%n", ms(begun, System.nanoTime()));
+                System.out.printf("reindexed in %.1f ms%n", ms(begun, System.nanoTime()));
                 search(searcher, dimension);
                 store.checkpoint(2);
             }

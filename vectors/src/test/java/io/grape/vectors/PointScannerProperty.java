@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Pages by id against a sorted map, with writes between the pages. */
+/** Checks pagination by id against a sorted map, with writes between pages. */
 class PointScannerProperty {
     @SeededTest(cases = 40)
     void pagesOfOneMomentAreTheStoreAtThatMomentInOrder(
@@ -28,7 +28,7 @@ class PointScannerProperty {
         try (PointStore store = PointStore.open(TestVectors.config(directory, 2, Metric.DOT));
                 PointScanner scanner = new PointScanner(store)) {
             Random random = new Random(seed);
-            // Unsigned: negative numbers come last.
+            // In unsigned order, negative ids sort last.
             Map<Long, Float> model = new TreeMap<>(Long::compareUnsigned);
             long version = write(store, model, random, operations, 0);
             Map<Long, Float> then = new TreeMap<>(Long::compareUnsigned);

@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 
-/** Random histories against a map and a float64 brute force. */
+/** Checks random operation sequences against a map and a float64 brute-force search. */
 class PointStoreProperty {
     @SeededTest(cases = 25)
     void resultsEqualTheBruteForceAfterAnyHistory(

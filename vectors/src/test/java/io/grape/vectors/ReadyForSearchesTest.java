@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From when on a builder says that its node may be given searches. A turn links one row. */
+/** Tests when the index builder reports that the node is ready to serve searches. Each duty cycle indexes one row. */
 class ReadyForSearchesTest {
     @TempDir
     Path directory;
@@ -22,7 +22,7 @@ class ReadyForSearchesTest {
     @Test
     void searchesAreReadyWhileHardlyARowWaits() {
         IndexBuilder builder = new IndexBuilder();
-        assertThat(builder.isReadyForSearches()).as("it has not looked yet").isFalse();
+        assertThat(builder.isReadyForSearches()).as("before the first duty cycle").isFalse();
         try (VectorCollection collection = open(100, 10_000)) {
             builder.add(collection);
             builder.doWork();
@@ -30,17 +30,17 @@ class ReadyForSearchesTest {
 
             fill(collection, 0, 2_000);
             builder.doWork();
-            assertThat(builder.isReadyForSearches()).as("2,000 rows wait").isFalse();
+            assertThat(builder.isReadyForSearches()).as("2,000 unindexed rows").isFalse();
             drain(builder);
             assertThat(builder.isReadyForSearches()).isTrue();
 
             fill(collection, 2_000, 2_100);
             builder.doWork();
-            assertThat(builder.isReadyForSearches()).as("a few rows wait").isTrue();
+            assertThat(builder.isReadyForSearches()).as("100 unindexed rows").isTrue();
         }
     }
 
-    /** A busy node may never get to the end of its tails, and would leave all searches to the others. */
+    /** A busy node may never clear its backlog. It must still become ready, or other nodes would serve all searches. */
     @Test
     void aLongTailIsReadyForSearchesOnceItHasCodes() {
         IndexBuilder builder = new IndexBuilder();
@@ -49,7 +49,7 @@ class ReadyForSearchesTest {
             fill(collection, 0, 8_000);
             turn(builder, 2_000);
             assertThat(builder.isReadyForSearches())
-                    .as("nobody has asked for codes")
+                    .as("quantization has not been requested")
                     .isFalse();
 
             builder.expectSearches();
@@ -85,7 +85,7 @@ class ReadyForSearchesTest {
             builder.add(collection);
             turn(builder, 200);
             assertThat(builder.isReadyForSearches())
-                    .as("its pages are being read")
+                    .as("graph pages are still loading")
                     .isFalse();
             drain(builder);
             assertThat(builder.isReadyForSearches()).isTrue();

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A visit of some lists meets exactly what a visit of all points through the same filter does. */
+/** Tests that iterating over selected lists returns the same points as a filtered iteration over the whole store. */
 class RowListsTest {
     private static final int LISTS = 8;
 
@@ -32,7 +32,7 @@ class RowListsTest {
         return (most, least) -> wanted.get(listOf(most, least));
     }
 
-    /** Returns version by id of what is met; the lists go on following the store all the while. */
+    /** Returns the ids of the visited points. The index continues to catch up during the iteration. */
     private static List<Long> visit(PointReader reader, RowLists lists, BitSet wanted, Random random) {
         List<Long> met = new ArrayList<>();
         while (true) {
@@ -85,10 +85,10 @@ class RowListsTest {
         }
     }
 
-    /** Followed to the end, a visit looks at no row of another list. */
+    /** Once the index has caught up, an iteration examines only the rows of the selected lists. */
     @Test
     void rowsOfOtherListsAreNotLookedAt() {
-        int rows = 70_000; // more than a chunk of the chains
+        int rows = 70_000; // spans several chunks
         PointStoreConfig config =
                 PointStoreConfig.of(directory.resolve("many"), new VectorShape(1, Metric.EUCLIDEAN), 1L << 28);
         try (PointStore store = PointStore.open(config);

@@ -11,7 +11,11 @@ import java.util.Arrays;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Run by hand: {@code ScanMeasurement rows dimension}; prints ingestion, scan speed and bytes allocated. */
+/**
+ * Manual benchmark that prints upsert latency, scan throughput and allocated bytes.
+ *
+ * <p>Usage: {@code ScanMeasurement rows dimension}
+ */
 final class ScanMeasurement {
     private static final int ROUNDS = 60;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Filters, limits and deadlines: what they let through is what an exact search over the same points would return. */
+/** Tests filters, score limits and deadlines, using exact search as the reference. */
 class SearchParametersTest {
     private static final int DIMENSION = 12;
     private static final int POINTS = 900;
@@ -146,7 +146,7 @@ class SearchParametersTest {
         }
     }
 
-    @ParameterizedTest(name = "one row of {0} is allowed")
+    @ParameterizedTest(name = "1 in {0} rows allowed")
     @CsvSource({"1", "2", "3", "9", "50", "400", "2000"})
     void allowedRowsAreFoundThroughTheGraphOrOneByOne(int every) {
         try (PointStore store = filled(Metric.EUCLIDEAN);
@@ -239,7 +239,7 @@ class SearchParametersTest {
         return TestVectors.random(new Random(id), DIMENSION);
     }
 
-    /** The nearest of all, without those that the test leaves out. */
+    /** Returns the reference result: an exact search over all points, filtered afterwards. */
     private static List<Long> filtered(PointStore store, float[] query, int k, LongPredicate allowed) {
         try (Searcher searcher = store.newSearcher()) {
             return ids(searcher, searcher.search(buffer(query), 0, POINTS)).stream()

@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of a store at an earlier moment, read and opened while and after it went on. */
+/** Tests reading and opening a point-in-time image of a store's files after further writes. */
 class StoreImageTest {
     @TempDir
     Path directory;
@@ -52,7 +52,7 @@ class StoreImageTest {
             store.delete(0, 5, 3);
             assertThat(read(image)).isDeepEqualTo(then);
 
-            // What was read is a store of its own.
+            // The copied files form a complete store.
             Path copy = Files.createDirectories(directory.resolve("b"));
             for (int file = 0; file < image.fileCount(); file++) {
                 Files.write(copy.resolve(image.fileName(file)), then[file]);
@@ -112,7 +112,7 @@ class StoreImageTest {
         }
     }
 
-    /** A mapping that reaches behind a file's end gives the same signal as a page that the disk does not give. */
+    /** Truncating the file simulates an unreadable disk block. */
     @Test
     void aBlockThatTheDiskDoesNotGiveIsDamageAndNotTheEndOfTheProcess() throws IOException {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
@@ -184,7 +184,7 @@ class StoreImageTest {
                     if (image.isAsBefore(before, file, at, 8)) {
                         same++;
                         assertThat(Arrays.equals(now[file], at, at + 8, then[earlier], at, at + 8))
-                                .as("file %d at %d", file, at)
+                                .as("file %d, offset %d", file, at)
                                 .isTrue();
                     }
                 }
@@ -219,7 +219,7 @@ class StoreImageTest {
     void afterManyRowsTheRestOfTheirSegmentIsSentAheadTooAndEarnsNoPause() {
         VectorShape shape = new VectorShape(256, Metric.DOT);
         UnsafeBuffer vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
-        // Segments of 8 MiB of vectors, of which 2 are written.
+        // A segment holds 8 MiB of vectors, of which 2 MiB are written.
         try (PointStore store = PointStore.open(PointStoreConfig.of(directory, shape, 256L << 20))) {
             for (int i = 0; i < 2_048; i++) {
                 store.upsert(0, i, 1, vector, 0, vector, 0, 0);
@@ -249,7 +249,7 @@ class StoreImageTest {
                 assertThat(reader.version()).isEqualTo(1000);
                 assertThat(reader.get(0, 8)).isFalse();
                 assertThat(reader.get(0, 5_000)).isFalse();
-                // A write waits for the map; from then on look-ups use it.
+                // A write blocks until the id map is loaded. Later lookups use the map.
                 assertThat(store.delete(0, 5_000, 1)).isFalse();
                 assertThat(store.idMapIfReady()).isNotNull();
             }
@@ -261,7 +261,7 @@ class StoreImageTest {
         for (int file = 0; file < files.length; file++) {
             byte[] bytes = new byte[(int) image.fileBytes(file)];
             try (StoreImage.OpenFile open = image.open(file)) {
-                // In pieces, as it is streamed.
+                // Read in chunks, as snapshot streaming does.
                 for (int at = 0; at < bytes.length; at += 4096) {
                     int length = Math.min(4096, bytes.length - at);
                     open.read(at, length, MemorySegment.ofArray(bytes).asSlice(at, length));

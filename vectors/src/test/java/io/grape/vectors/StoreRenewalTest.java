@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A copy of what lives, made while the store is written to, against a map that is plainly right. */
+/** Checks compaction with interleaved writes against a reference map. */
 class StoreRenewalTest {
     private static final int DIMENSION = 3;
     private static final int IDS = 60;
@@ -28,7 +28,7 @@ class StoreRenewalTest {
     @TempDir
     Path directory;
 
-    /** What lives, by id: the version, which vector and payload are made of. */
+    /** Version of each live point by id. The vector and payload are derived from the version. */
     private final TreeMap<Long, Long> expected = new TreeMap<>();
 
     private long version;
@@ -38,7 +38,7 @@ class StoreRenewalTest {
         return PointStore.open(config, StoreManifest.empty(config.sizes(0), StoreRenewal.begun(from)), Runnable::run);
     }
 
-    /** Returns the id of the point that was stored or deleted. */
+    /** Upserts or deletes a random point and returns its id. */
     private long write(PointStore store, Random random) {
         long id = random.nextInt(IDS);
         if (random.nextInt(4) == 0) {
@@ -70,7 +70,7 @@ class StoreRenewalTest {
                     PointStore into = renewed(from, "into" + seed, random)) {
                 assertThat(into.stateHash()).isEqualTo(from.stateHash());
                 assertHolds(into, expected);
-                // From now on it is written to in place of the first.
+                // The target now replaces the source and receives the writes.
                 for (int i = 0; i < 100; i++) {
                     write(into, random);
                 }
@@ -113,7 +113,7 @@ class StoreRenewalTest {
                 seen.put(scanner.idLeast(i), scanner.version(i));
             }
             scanner.finish();
-            assertThat(seen).as("as of a moment during the copy").isEqualTo(atMoment);
+            assertThat(seen).as("snapshot taken during compaction").isEqualTo(atMoment);
         }
         return into;
     }

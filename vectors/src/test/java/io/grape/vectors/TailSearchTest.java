@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Searches while many rows wait to be linked, and have codes meanwhile. */
+/** Tests searches over a large backlog of quantized but unindexed rows. */
 class TailSearchTest {
     private static final int K = 10;
     private static final int BEAM = 64;
@@ -33,7 +33,7 @@ class TailSearchTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "({0} components, {1})")
+    @ParameterizedTest(name = "({0} dimensions, {1})")
     @CsvSource({"3, EUCLIDEAN", "40, EUCLIDEAN", "100, COSINE", "384, COSINE"})
     void ofALongTailOnlyRowsThatMayBeNearAreComparedAndNoneIsLost(int dimension, Metric metric) {
         Random random = new Random(dimension);
@@ -47,7 +47,7 @@ class TailSearchTest {
             code(indexer);
             hitsOfNext(random, dimension, searcher, exact);
             assertThat(searcher.scanned())
-                    .as("nobody had searched, so there were no codes")
+                    .as("rows are not quantized before the first search")
                     .isGreaterThanOrEqualTo(ROWS - LINKED);
             code(indexer);
             assertThat(indexer.indexed()).isEqualTo(LINKED);
@@ -85,7 +85,7 @@ class TailSearchTest {
                         versions.put(id, (long) turn);
                     }
                 }
-                // The tail grows to about four thousand, is linked down to nothing, and grows again.
+                // The backlog grows to about 4,000 rows, is fully indexed, and grows again.
                 int burst = turn % 40 == 39 ? 10_000 : random.nextInt(60);
                 for (int left = burst; left > 0 && indexer.backlog() > 0; left -= 50) {
                     indexer.buildWork(Math.min(50, left));
@@ -120,7 +120,7 @@ class TailSearchTest {
             }
             assertThat(hits).isGreaterThanOrEqualTo(K * queries * 90 / 100);
 
-            // Just written, and found: its cluster is the query's.
+            // A newly written row is found because it is in the same cluster as the query.
             float[] written = near(random, dimension);
             put(store, 1_000_000, 1, written);
             indexer.buildWork(0);
@@ -146,7 +146,7 @@ class TailSearchTest {
                 int id = row % vectors.length;
                 put(store, LINKED + id, row, vectors[id]);
                 if (id == 0) {
-                    // They have codes before they die.
+                    // Quantize the rows before they are overwritten.
                     indexer.buildWork(0);
                 }
             }
@@ -172,7 +172,7 @@ class TailSearchTest {
             fill(store, random, dimension, LINKED);
             GraphSearchTest.drain(indexer);
             List<float[]> written = new ArrayList<>();
-            // Centres are made at some 1,300 rows, and again at four times as many.
+            // Centroids are trained at about 1,300 rows and retrained at four times that number.
             for (int turn = 0; turn < 600; turn++) {
                 for (int i = 0; i < 20; i++) {
                     written.add(near(random, dimension));
@@ -182,7 +182,7 @@ class TailSearchTest {
                 int wanted = random.nextInt(written.size());
                 searcher.search(buffer(written.get(wanted)), 0, 2, BEAM);
                 assertThat(searcher.idLeast(0)).isEqualTo(LINKED + wanted).isNotEqualTo(searcher.idLeast(1));
-                assertThat(searcher.scanned()).as("turn %d", turn).isLessThan(turn < 60 ? ROWS : 200);
+                assertThat(searcher.scanned()).as("round %d", turn).isLessThan(turn < 60 ? ROWS : 200);
             }
         }
     }
@@ -216,11 +216,11 @@ class TailSearchTest {
                 assertThat(searcher.scanned()).isLessThan(ROWS / 4);
             }
             assertThat(hits).isGreaterThanOrEqualTo(K * 30 * 98 / 100);
-            assertThat(indexer.buildWork(10)).as("the last file has room").isPositive();
+            assertThat(indexer.buildWork(10)).as("the last node file has free capacity").isPositive();
         }
     }
 
-    /** Replicas are searched or not as clients please, and must come to the same graph. */
+    /** Searches trigger early quantization, but replicas must build the same graph whether or not they are searched. */
     @Test
     void codesThatWereWrittenEarlyLeaveTheGraphAsItWouldHaveBeen() throws IOException {
         int dimension = 120;
@@ -247,7 +247,10 @@ class TailSearchTest {
         }
     }
 
-    /** Has all rows that wait coded, and none linked: first centres of clusters are made, then a thousand rows a turn. */
+    /**
+     * Quantizes the backlog without indexing it. The first cycles train centroids; each later cycle quantizes about
+     * 1,000 rows.
+     */
     private static void code(GraphIndexer indexer) {
         for (int turn = 0; turn < 150; turn++) {
             indexer.buildWork(0);
@@ -260,7 +263,7 @@ class TailSearchTest {
         }
     }
 
-    /** Searches for the next vector both ways; returns how many of the nearest were found. */
+    /** Runs a random query both approximately and exactly, and returns the number of true neighbors found. */
     private static int hitsOfNext(Random random, int dimension, Searcher searcher, Searcher exact) {
         UnsafeBuffer query = buffer(near(random, dimension));
         exact.search(query, 0, K);
@@ -284,7 +287,7 @@ class TailSearchTest {
         return hits;
     }
 
-    /** Around one of a hundred centres. */
+    /** Returns a vector from one of 100 clusters. */
     private static float[] near(Random random, int dimension) {
         Random centre = new Random(random.nextInt(100));
         float[] vector = new float[dimension];

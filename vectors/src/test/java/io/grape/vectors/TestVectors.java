@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Random vectors, small configurations and the float64 reference that the tests share. */
+/** Shared test fixtures: random vectors, small store configurations and a float64 reference scorer. */
 final class TestVectors {
     static final UnsafeBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
     static final int SEGMENT_ROWS = 64;
@@ -49,7 +49,7 @@ final class TestVectors {
         store.upsert(0, id, version, buffer(vector), 0, NO_PAYLOAD, 0, 0);
     }
 
-    /** Score in float64, with the meaning of {@link Searcher#score}. */
+    /** Computes the float64 reference value of {@link Searcher#score}. */
     static double score(Metric metric, float[] a, float[] b) {
         double dot = 0;
         double normA = 0;

@@ -10,9 +10,16 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** A graph whose points are all replaced three times while it is linked, beside one that is built of the last ones only. */
+/**
+ * Compares a graph whose points are all overwritten three times during indexing with a fresh graph of the final
+ * points.
+ */
 record Turnovers(Metric metric, GraphConfig graph, int points, Supplier<float[]> rows) {
-    /** @param recall asks each store the same queries */
+    /**
+     * Asserts that churn costs less than one percentage point of recall.
+     *
+     * @param recall measures recall; must use the same queries for both stores
+     */
     void assertCostLessThanAPointOf(ToDoubleFunction<PointStore> recall, Path directory) {
         try (PointStore store = PointStore.open(config(directory.resolve("old"), graph.dimension(), metric));
                 GraphIndexer indexer = store.newIndexer(graph);

@@ -45,13 +45,13 @@ class VectorCollectionTest {
             assertThat(builder.doWork()).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.SMALL);
             assertThat(collection.tailRows()).isZero();
-            assertThat(collection.unlinkedRows()).as("there is no graph to be").isZero();
+            assertThat(collection.unlinkedRows()).as("below the indexing threshold").isZero();
             searcher.search(query(), 0, 5, 50);
             assertThat(searcher.exact()).isTrue();
 
             fill(collection, 99, 140);
-            assertThat(collection.unlinkedRows()).as("the graph is not begun").isEqualTo(140);
-            assertThat(collection.isTailFull()).as("no graph, no tail").isFalse();
+            assertThat(collection.unlinkedRows()).as("the graph has not been created yet").isEqualTo(140);
+            assertThat(collection.isTailFull()).as("no backpressure without a graph").isFalse();
             assertThat(builder.doWork()).isPositive();
             assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
             assertThat(collection.isTailFull()).isTrue();
@@ -72,7 +72,7 @@ class VectorCollectionTest {
             assertThat(collection.remove(0, 3, 2)).isTrue();
             assertThat(collection.points().size()).isEqualTo(160);
         }
-        assertThat(builder.doWork()).as("a closed collection is forgotten").isZero();
+        assertThat(builder.doWork()).as("a closed collection is deregistered").isZero();
     }
 
     @Test
@@ -91,7 +91,7 @@ class VectorCollectionTest {
                 helped += helper.doWork();
                 builder.doWork();
             }
-            assertThat(helped).as("while many rows wait").isBetween(30, 399);
+            assertThat(helped).as("rows indexed by the worker").isBetween(30, 399);
             drain(builder);
             assertThat(collection.tailRows()).isZero();
             for (int id = 0; id < 400; id++) {
@@ -150,7 +150,7 @@ class VectorCollectionTest {
             assertThat(collection.buildWork(10)).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
             assertThat(collection.unlinkedRows()).isEqualTo(60);
-            assertThat(collection.isTailFull()).as("waiting would not help").isFalse();
+            assertThat(collection.isTailFull()).as("no backpressure while indexing is out of space").isFalse();
             assertThat(searcher.search(query(), 0, 5, 50)).isEqualTo(5);
             assertThat(searcher.exact()).isTrue();
         }
@@ -193,13 +193,13 @@ class VectorCollectionTest {
         }
     }
 
-    /** Between the question and the last of the points the graph begins, which nobody had counted. */
+    /** The graph is created between the capacity check, which did not account for it, and the last admitted write. */
     @Test
     void aGraphThatBeginsDoesNotTakeTheRoomOfPointsThatWereAdmitted() {
         GraphConfig graph = new GraphConfig(DIMENSION, 1 << 10, 40, 16, 1);
         IndexConfig index = new IndexConfig(true, 20, 1 << 20, graph);
         long budget;
-        try (VectorCollection roomy = VectorCollection.open(manyIds("roomy", 1 << 28), index)) {
+        try (VectorCollection roomy = VectorCollection.open(manyIds("unconstrained", 1 << 28), index)) {
             fill(roomy, 0, 60);
             assertThat(roomy.buildWork(1)).isOne();
             budget = roomy.stats().points().fileBytes();
@@ -284,7 +284,7 @@ class VectorCollectionTest {
             assertThat(collection.stats().indexedRows()).isEqualTo(300);
             searcher.search(query(), 0, 5, 50);
             assertThat(searcher.scanned())
-                    .as("the tail, and nodes that lost edges")
+                    .as("unindexed rows plus unreachable nodes")
                     .isBetween(30L, 30L + 300 / 20);
         }
         try (VectorCollection collection = open(early);
@@ -300,7 +300,7 @@ class VectorCollectionTest {
         }
     }
 
-    /** The mark that lists are about to change is a new file, which a link to nowhere does not let be made. */
+    /** A dangling symbolic link prevents creation of the dirty marker file, which simulates a full disk. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void aGraphThatAFullDiskKeepsFromBeingOpenedIsOpenedOnceThereIsRoom() throws IOException {
@@ -322,7 +322,7 @@ class VectorCollectionTest {
             Files.delete(mark);
             assertThat(collection.buildWork(1)).isPositive();
             assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
-            assertThat(collection.indexedRows()).as("linked before").isEqualTo(200);
+            assertThat(collection.indexedRows()).as("previously indexed rows").isEqualTo(200);
         }
     }
 

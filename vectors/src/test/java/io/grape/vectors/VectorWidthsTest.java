@@ -21,8 +21,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * The tests of kernels, codes and graphs at the other widths: the width is fixed when a JVM starts, so each has a
- * process of its own. One that the machine lacks is computed lane by lane, which tests our loops and not what a compiler makes of them.
+ * Runs the kernel, quantization and graph tests at other SIMD widths. The width is fixed at JVM startup, so each runs
+ * in a child process. Widths that the CPU lacks are emulated lane by lane, which tests the loop logic but not the
+ * JIT's SIMD code.
  */
 @Tag("slow")
 class VectorWidthsTest {
@@ -31,7 +32,7 @@ class VectorWidthsTest {
     @ParameterizedTest
     @ValueSource(ints = {128, 256, 512})
     void kernelsCodesAndGraphsHold(int bits) throws Exception {
-        assumeTrue(bits != Kernels.vectorBytes() * Byte.SIZE, "the tests of this process have that width");
+        assumeTrue(bits != Kernels.vectorBytes() * Byte.SIZE, "this width is already covered by the current JVM");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -47,14 +48,14 @@ class VectorWidthsTest {
             List<String> said = lines.lines().toList();
 
             assertThat(said)
-                    .as("tests run, tests failed, bits")
+                    .as("child summary: tests passed, tests failed, width in bits")
                     .anyMatch(line -> line.matches(".*" + DONE + "[1-9]\\d* 0 " + bits));
         } finally {
             process.destroyForcibly().waitFor();
         }
     }
 
-    /** The process with another width. */
+    /** Entry point of the child JVM. */
     static final class Child {
         private Child() {}
 
@@ -64,8 +65,8 @@ class VectorWidthsTest {
                     .selectors(
                             selectClass("io.grape.vectors.kernel.KernelProperty"),
                             selectClass("io.grape.vectors.kernel.FastScanProperty"),
-                            selectClass("io.grape.vectors.graph.CodeScanProperty"),
-                            selectMethod(GraphSearchTest.class, "realWordVectorsAreFoundToo"))
+                            selectClass("io.grape.vectors.graph.QuantizedScorerProperty"),
+                            selectMethod(GraphSearchTest.class, "recallIsHighOnWordEmbeddings"))
                     .build();
             LauncherFactory.create().execute(request, summary);
             summary.getSummary()

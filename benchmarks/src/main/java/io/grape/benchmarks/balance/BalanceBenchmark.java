@@ -26,8 +26,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One client writes and searches at a fixed rate, and each node is asked what it did. That every node owns as many shards says nothing of who
- * leads their groups, nor of whom a client chooses to ask. One thread.
+ * Measures how evenly load is spread across nodes while one client writes and searches at a fixed rate.
+ *
+ * <p>Equal shard counts do not imply equal load, which also depends on leader placement and on the client's choice of
+ * replica. Not thread-safe.
  */
 public final class BalanceBenchmark {
     private static final int REPLICAS = 3;
@@ -37,7 +39,7 @@ public final class BalanceBenchmark {
     private static final int WRITES_PER_SECOND = 500;
     private static final int SEARCHES_PER_SECOND = 100;
 
-    /** What {@link #counters} returns, a second. */
+    /** Labels for the per-second rates of the values returned by {@link #counters}. */
     private static final List<String> FIGURES = List.of("requests/s", "journal KiB/s", "% of a core");
 
 
@@ -54,10 +56,10 @@ public final class BalanceBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory for the nodes; what is made there is removed
-     * @param seconds   of each load, which runs once before it is counted
+     * @param directory working directory for the nodes; deleted afterwards
+     * @param seconds duration of each workload, which also runs once as a warm-up
      * @throws IOException if a process or a request fails
      */
     public static Report run(Path directory, int nodes, double seconds) throws IOException {
@@ -70,10 +72,10 @@ public final class BalanceBenchmark {
                     .facts(Machine.describe(directory))
                     .fact(
                             "nodes",
-                            nodes + " processes, " + REPLICAS + " replicas, policy force, no graphs")
-                    .fact("points", IDS + " of " + DIMENSION + " components, each as likely to be written")
+                            nodes + " processes, " + REPLICAS + " replicas, sync policy force, indexing disabled")
+                    .fact("points", IDS + " with " + DIMENSION + " dimensions, written uniformly at random")
                     .fact("each load", seconds + " s, open loop, one client")
-                    .fact("deviation", "of the node that is furthest from the mean");
+                    .fact("deviation", "largest deviation of any node from the mean");
         } finally {
             Directories.remove(directory);
         }
@@ -91,7 +93,7 @@ public final class BalanceBenchmark {
                 .toList();
         List<Column> columns = new ArrayList<>(List.of(Column.lower("deviation %", 1)));
         nodes.forEach(node -> columns.add(new Column(node, 1)));
-        Report report = new Report("Load of each node", columns);
+        Report report = new Report("Load per node", columns);
         for (Map.Entry<String, OpenLoop> load : loads.entrySet()) {
             double[][] rates = rates(load.getValue(), seconds);
             for (int figure = 0; figure < rates.length; figure++) {
@@ -103,7 +105,7 @@ public final class BalanceBenchmark {
         return report;
     }
 
-    /** Returns how far the furthest of some figures is from their mean, in percent of that, and then the figures. */
+    /** Returns the largest deviation from the mean, as a percentage of the mean, followed by the values themselves. */
     static double[] withDeviation(double... figures) {
         DoubleSummaryStatistics all = Arrays.stream(figures).summaryStatistics();
         double mean = all.getAverage();
@@ -113,7 +115,7 @@ public final class BalanceBenchmark {
         return row;
     }
 
-    /** Returns each of the figures, for each node. */
+    /** Runs a workload and returns its rates, indexed by metric and then by node. */
     private double[][] rates(OpenLoop load, double seconds) throws IOException {
         List<double[]> before = counters();
         OpenLoop.Outcome outcome = load.run(seconds);

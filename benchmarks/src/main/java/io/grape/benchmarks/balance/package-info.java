@@ -1,4 +1,4 @@
-/** How evenly the work of clients falls on running nodes, by the counters of each and by its processor time. */
+/** Measures how evenly client load is spread across nodes, using each node's metrics and CPU time. */
 @NullMarked
 package io.grape.benchmarks.balance;
 

@@ -31,26 +31,30 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One client: writes, compares and sets, deletes and reads a few contended points, and between them writes points of its own once.
- * Takes down each call and each answer. Thread: its own; {@link #stop} from another one.
+ * A chaos test client. It runs upserts, compare-and-sets, deletes and reads on a few contended points and records
+ * them for the linearizability checker. It also writes ledger points, which are never overwritten and are verified at
+ * the end of the run.
  *
- * <p>Only an answer that says so counts as done or as refused; everything else is left open, which is always sound.
+ * <p>An operation is recorded as applied or rejected only if its response says so. Any other outcome is
+ * indeterminate, which cannot cause a false violation.
+ *
+ * <p>Runs on its own thread; {@link #stop} may be called from any thread.
  */
 final class ChaosClient implements Runnable {
     static final int DIMENSION = 2;
 
-    /** Where the points that are written once begin. */
+    /** Start of the id range for ledger points. */
     static final long LEDGER = 1L << 32;
 
     private static final int KEYS = 6;
     private static final int MOST_KEYS = 700;
     private static final int KEPT_SHARDS = 4;
 
-    /** Ids among which one falls into a shard that is looked for, all but certainly. */
+    /** Ids reserved per value; enough that one almost certainly hashes to the requested shard. */
     private static final int KEPT_TRIES = 1 << 14;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    /** Contended points change with time, so that no history of one point grows without bound. */
+    /** The contended keys rotate at this interval, which bounds the history of each key. */
     private static final long EPOCH_NS = TimeUnit.SECONDS.toNanos(8);
 
     private final int number;
@@ -63,20 +67,20 @@ final class ChaosClient implements Runnable {
     private final Map<Long, Long> versions = new HashMap<>();
     private final Map<Long, Kept> ledger = new HashMap<>();
     private volatile boolean stopped;
-    /** The newest position seen of each group, and which group a point is of. */
+    /** Highest log index acknowledged to this client, by group id. */
     private final Map<Integer, Long> seen = new HashMap<>();
 
     private final Map<Long, Integer> groups = new HashMap<>();
 
     /**
-     * A point that was written once and acknowledged.
+     * An acknowledged write of a point that is never overwritten.
      *
-     * @param version that was acknowledged
-     * @param value   that it holds
+     * @param version acknowledged version
+     * @param value value stored in the point
      */
     record Kept(long version, int value) {}
 
-    /** What all clients of a run have in common. */
+    /** State shared by all clients of a run. Thread-safe. */
     static final class Shared {
         private final long beginNs = System.nanoTime();
         private final AtomicInteger values = new AtomicInteger();
@@ -87,8 +91,9 @@ final class ChaosClient implements Runnable {
         private final Set<Integer> keptShards = new LinkedHashSet<>();
 
         /**
-         * Chooses the shards of the points that are written once: few, so that each is written to all the time, and none that holds a contended
-         * point. Those stay in their group, because the versions of a point rise in the log of one group only.
+         * Selects the shards for ledger points. There are few, so each receives a steady stream of writes. Ledger
+         * shards are migrated during the run, so they must not hold contended points: versions are ordered only
+         * within one group's log.
          */
         Shared(ShardTable table, int collectionId) {
             this.table = table;
@@ -108,7 +113,7 @@ final class ChaosClient implements Runnable {
             return keptShards;
         }
 
-        /** Returns the id of the point that holds a value and is written once. */
+        /** Returns the id of the ledger point that stores {@code value}. */
         private long keptId(int value) {
             return id(value, keptShards);
         }
@@ -121,18 +126,21 @@ final class ChaosClient implements Runnable {
             return id;
         }
 
-        /** Returns the id of a new point in one shard, and the value that it is to hold. */
+        /** Allocates an id and a value for a new point in the given shard. */
         Map.Entry<Long, Integer> newPoint(int shard) {
             int value = values.incrementAndGet();
             return Map.entry(id(value, Set.of(shard)), value);
         }
 
-        /** Returns one of the points that are contended now. */
+        /** Returns a random contended key of the current epoch. */
         long key(RandomGenerator random) {
             return key((System.nanoTime() - beginNs) / EPOCH_NS, random);
         }
 
-        /** Returns one of a stretch of time; not one whose shard moves, which only runs of a quarter of an hour would meet. */
+        /**
+         * Returns a random contended key of the given epoch. Skips keys in ledger shards, which occur only in runs
+         * longer than about 15 minutes.
+         */
         long key(long epoch, RandomGenerator random) {
             long key = epoch * KEYS + random.nextInt(KEYS) + 1;
             return keptShards.contains(table.shardOf(collectionId, 0, key)) ? key(epoch, random) : key;
@@ -142,7 +150,7 @@ final class ChaosClient implements Runnable {
             return answered.get();
         }
 
-        /** Returns when a write was last acknowledged. */
+        /** Returns the {@link System#nanoTime} of the latest acknowledged write. */
         long lastWriteNs() {
             return lastWriteNs.get();
         }
@@ -175,7 +183,7 @@ final class ChaosClient implements Runnable {
             try {
                 step(random.nextInt(100), key);
             } catch (GrapeException | CompletionException open) {
-                // The call stays without an answer in the history.
+                // The operation remains indeterminate in the history.
                 LockSupport.parkNanos(pauseNs);
             }
             LockSupport.parkNanos(pauseNs);
@@ -246,7 +254,7 @@ final class ChaosClient implements Runnable {
         shared.answered.incrementAndGet();
     }
 
-    /** Writes a point that is never written again; an acknowledged one must be on every replica in the end. */
+    /** Writes a new ledger point. If acknowledged, it must be on every replica at the end of the run. */
     private void keep() {
         int value = shared.values.incrementAndGet();
         long id = shared.keptId(value);
@@ -255,7 +263,7 @@ final class ChaosClient implements Runnable {
         wrote(id, result, System.nanoTime());
     }
 
-    /** Reads a contended point and takes the answer down. */
+    /** Reads a contended point and records the result in the history. */
     void read(long key, Consistency consistency) {
         boolean isLinearizable = consistency.kind() == Consistency.Kind.LINEARIZABLE;
         int id = isLinearizable
@@ -278,7 +286,7 @@ final class ChaosClient implements Runnable {
         }
     }
 
-    /** Returns what is asked of the point's group; nothing while it is not known which one that is. */
+    /** Returns the minimum log index that the read requires, or 0 if the key's group is not yet known. */
     private long asked(long key, Consistency consistency) {
         Integer group = groups.get(key);
         return group == null ? 0 : consistency.minPosition(group);
@@ -291,7 +299,7 @@ final class ChaosClient implements Runnable {
                 .join();
     }
 
-    /** Returns a key for each contended point so far. */
+    /** Returns the highest contended key up to and including the current epoch. */
     long lastKey() {
         return ((System.nanoTime() - shared.beginNs) / EPOCH_NS + 1) * KEYS;
     }
@@ -304,7 +312,7 @@ final class ChaosClient implements Runnable {
         stopped = true;
     }
 
-    /** Returns its connection, for any thread. */
+    /** Returns the underlying client, which is thread-safe. */
     GrapeClient connection() {
         return client;
     }
@@ -313,7 +321,7 @@ final class ChaosClient implements Runnable {
         return history;
     }
 
-    /** Returns the points that were written once and acknowledged, with their versions. */
+    /** Returns the acknowledged ledger points by id. */
     Map<Long, Kept> ledger() {
         return ledger;
     }

@@ -4,16 +4,16 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /**
- * What a run came to.
+ * The result of a chaos run.
  *
- * @param seed       of the schedule
- * @param nodes      processes
- * @param did        what was done, in order
- * @param operations that clients took down, and of these answered
- * @param answered   operations that were answered
- * @param ledger     points written once and acknowledged, each read back from each replica
- * @param remarks    on disks, nodes and histories, a line each
- * @param violations what must not be; empty if all held
+ * @param seed seed of the fault schedule
+ * @param nodes number of node processes
+ * @param did descriptions of the injected faults, in order
+ * @param operations number of recorded operations on contended points
+ * @param answered number of operations with a definite outcome, including ledger writes
+ * @param ledger number of acknowledged write-once points, each of which is verified on every replica
+ * @param remarks one-line summaries of the disks, network, nodes and history
+ * @param violations failed checks; empty if the run passed
  */
 public record ChaosResult(
         long seed,
@@ -24,22 +24,21 @@ public record ChaosResult(
         int ledger,
         List<String> remarks,
         List<String> violations) {
-    /** Copies the lists. */
+    /** Makes immutable copies of the lists. */
     public ChaosResult {
         did = List.copyOf(did);
         remarks = List.copyOf(remarks);
         violations = List.copyOf(violations);
     }
 
-    /** Prints it for people, and the command of the run if something was violated. */
+    /** Prints a summary. If the run failed, includes the command that repeats it. */
     public void print(PrintWriter out, String command) {
         out.println("seed " + seed + ", " + nodes + " nodes, " + did.size() + " faults");
-        out.println("  " + operations + " operations on contended points, " + answered + " of all were answered");
-        out.println("  " + ledger + " points written once and acknowledged"
-                + (violations.isEmpty() ? ", read back from every replica" : ""));
+        out.println("  " + operations + " operations on contended points, " + answered + " responses in total");
+        out.println("  " + ledger + " write-once points acknowledged" + (violations.isEmpty() ? ", verified on every replica" : ""));
         remarks.forEach(remark -> out.println("  " + remark));
         violations.forEach(violation -> out.println("  VIOLATION " + violation));
-        out.println(violations.isEmpty() ? "  held" : "  BROKEN; again with: " + command);
+        out.println(violations.isEmpty() ? "  PASSED" : "  FAILED; rerun with: " + command);
         out.flush();
     }
 }

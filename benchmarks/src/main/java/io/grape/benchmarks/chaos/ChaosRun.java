@@ -40,7 +40,10 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One run: starts the nodes, hurts them on schedule while clients work, heals them, and judges. One thread. */
+/**
+ * A single chaos test run. Starts a cluster, injects scheduled faults under client load, heals the cluster, and then
+ * checks durability and linearizability. Not thread-safe.
+ */
 public final class ChaosRun {
     private static final String COLLECTION = "chaos";
     private static final Duration FORMING = Duration.ofMinutes(5);
@@ -50,10 +53,10 @@ public final class ChaosRun {
     private static final int OPERATIONS_PER_SECOND = 60;
     private static final int READ_BACK = 256;
 
-    /** On a busy machine a start takes a minute, and a power cut before its end finds nothing to lose. */
+    /** Startup can take a minute on a busy machine, and a power cut during startup has no writes to lose. */
     private static final Duration WRITES_AGAIN = Duration.ofSeconds(90);
 
-    /** As shipped, no node would take a checkpoint, send a snapshot or use a segment again in the minutes of a run. */
+    /** Lowers the defaults so that a short run exercises checkpoints, snapshots and segment recycling. */
     private static final String SHORT_LOGS = """
             journal:
               segment-mib: 4
@@ -81,16 +84,16 @@ public final class ChaosRun {
     private final long beginNs = System.nanoTime();
 
     /**
-     * What is wanted.
+     * Parameters of a run.
      *
-     * @param seed      of schedule and clients
-     * @param nodes     processes
-     * @param groups    that hold points; 0 is one for each node
-     * @param duration  of the schedule
-     * @param directory for data and logs; what is made there is removed unless something was violated
-     * @param disks     of the nodes
-     * @param defect    a {@link BrokenBuild}, or null for the real one
-     * @param faults    only these kinds, by name; empty for all
+     * @param seed seed for the fault schedule and the clients
+     * @param nodes number of node processes
+     * @param groups number of data groups, or 0 for one per node
+     * @param duration how long to inject faults
+     * @param directory parent directory for data and logs, which are deleted if the run passes
+     * @param disks how node storage is provided
+     * @param defect name of a {@link BrokenBuild}, or null to run unmodified code
+     * @param faults names of the fault kinds to inject, or empty for all
      */
     public record Settings(
             long seed,
@@ -101,12 +104,12 @@ public final class ChaosRun {
             Disks disks,
             @Nullable String defect,
             List<String> faults) {
-        /** Copies the list. */
+        /** Makes an immutable copy of the list. */
         public Settings {
             faults = List.copyOf(faults);
         }
 
-        /** Returns the command line that has the same schedule, where the network is the same. */
+        /** Returns a command that reproduces this fault schedule, given the same network mode. */
         public String command() {
             return "./grape chaos --seed " + seed + " --nodes " + nodes + " --minutes " + duration.toMillis() / 60_000.0
                     + (groups == 0 ? "" : " --groups " + groups)
@@ -115,7 +118,7 @@ public final class ChaosRun {
                     + (disks == Disks.SHARED ? " --shared-disk" : "");
         }
 
-        /** With an odd seed nodes must show each other a secret, and again on each new stream. */
+        /** Returns whether nodes authenticate each new stream with a shared secret. Enabled for odd seeds. */
         boolean hasSecret() {
             return seed % 2 != 0;
         }
@@ -142,9 +145,9 @@ public final class ChaosRun {
     }
 
     /**
-     * Looks at the names of {@link Settings} before anything is started.
+     * Validates the fault and defect names for {@link Settings} without starting any process.
      *
-     * @throws IllegalArgumentException if one is unknown, or cannot be had here
+     * @throws IllegalArgumentException if a name is unknown or the fault is unavailable on this machine
      */
     public static void requireKnown(List<String> faults, @Nullable String defect) throws IOException {
         Schedule.kinds(faults, Network.isOurs());
@@ -154,17 +157,17 @@ public final class ChaosRun {
     }
 
     /**
-     * Runs once: in a {@link Network} if this process may make one, else on loopback.
+     * Runs the test in a {@link Network} if this process has its own network namespace, otherwise on loopback.
      *
-     * @param progress hears each fault as it happens
-     * @throws IOException if processes or files fail in ways that were not asked for
+     * @param progress receives one line per injected fault
+     * @throws IOException if a process or file operation fails unexpectedly
      */
     public static ChaosResult run(Settings settings, PrintWriter progress) throws IOException {
         Path directory = settings.directory().toAbsolutePath().resolve("chaos-" + settings.seed());
         Directories.remove(directory);
         BrokenBuild defect = settings.defect() == null ? null : BrokenBuild.of(settings.defect());
         String ofAll = SHORT_LOGS + (settings.hasSecret() ? secretIn(directory) : "");
-        // Each new leader has other limits to bring into its log.
+        // Limits differ per node, so each new leader has to replicate a change of limits.
         IntFunction<String> configuration = node -> ofAll + NodeYaml.limitsFor(settings.groups()) + "  max-clients: "
                 + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
         ChaosCluster.Build build = new ChaosCluster.Build(
@@ -184,7 +187,7 @@ public final class ChaosRun {
         return result;
     }
 
-    /** Returns the section of a node's configuration that names a new secret. */
+    /** Writes a new cluster secret and returns the configuration section that refers to it. */
     private static String secretIn(Path directory) throws IOException {
         Files.writeString(
                 Files.createDirectories(directory).resolve("secret"),
@@ -215,12 +218,9 @@ public final class ChaosRun {
                 clients.stream().mapToInt(client -> client.ledger().size()).sum(),
                 List.of(
                         "disks: " + settings.disks().meaning(),
-                        "network: "
-                                + (cluster.hasNetwork()
-                                        ? "a namespace for each node; " + traffic.summary()
-                                        : "loopback; only Raft's messages are lost"),
+                        "network: " + (cluster.hasNetwork() ? "one namespace per node; " + traffic.summary() : "loopback; only Raft messages are dropped"),
                         "outages: " + reunion.summary(),
-                        (settings.hasSecret() ? "nodes, with a secret: " : "nodes: ") + logs.summary(),
+                        (settings.hasSecret() ? "nodes (authenticated): " : "nodes: ") + logs.summary(),
                         "history: " + report.toString().lines().findFirst().orElse("")),
                 violations);
     }
@@ -238,7 +238,7 @@ public final class ChaosRun {
         return logs;
     }
 
-    /** All groups must have a leader for it, which may take longer than one request on a busy machine. */
+    /** Retries until every group has a leader, which can exceed the request timeout on a busy machine. */
     private CollectionInfo createCollection() {
         long deadlineNs = System.nanoTime() + FORMING.toNanos();
         while (true) {
@@ -299,7 +299,7 @@ public final class ChaosRun {
         }
     }
 
-    /** Most faults begin only when clients write again, so that it meets a cluster at work. */
+    /** Waits for writes to resume, with probability 3/4, so that most faults hit an active cluster. */
     private void awaitWrite(long healedNs) throws IOException {
         boolean waits = random.nextInt(4) > 0;
         while (waits && shared.lastWriteNs() < healedNs && System.nanoTime() - healedNs < WRITES_AGAIN.toNanos()) {
@@ -308,7 +308,10 @@ public final class ChaosRun {
         }
     }
 
-    /** A node that met a full disk may end some time after there was room again, so nodes are started between the attempts. */
+    /**
+     * Waits for the replicas to converge. Restarts nodes before each attempt, because a node that ran out of disk
+     * space may exit some time after space is freed.
+     */
     private boolean awaitHealed() throws IOException {
         long deadlineNs = System.nanoTime() + HEALING.toNanos();
         while (true) {
@@ -316,7 +319,7 @@ public final class ChaosRun {
             try {
                 watch.awaitLeader(ATTEMPT);
                 conductor.end(ATTEMPT);
-                // Clients go on for a moment, so that what is read below was also written after the last fault.
+                // Keep the clients running briefly, so that verification covers writes made after the last fault.
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
                 stopClients();
                 watch.awaitSameState(ATTEMPT);
@@ -325,7 +328,7 @@ public final class ChaosRun {
                 if (notYet.code() != ErrorCode.TIMED_OUT
                         || System.nanoTime() - deadlineNs > 0
                         || !readLogs().violations().isEmpty()) {
-                    violations.add("the nodes do not come to one state; the last attempt: " + notYet.getMessage());
+                    violations.add("replicas did not converge; last error: " + notYet.getMessage());
                     return false;
                 }
             }
@@ -361,10 +364,9 @@ public final class ChaosRun {
     private void judge(int node, StoredPoint point, ChaosClient.Kept kept) {
         float[] vector = point.vector();
         if (vector == null) {
-            violations.add("point " + point.id() + " was acknowledged or seen and is not on node " + node);
+            violations.add("point " + point.id() + " was acknowledged or read but is missing on node " + node);
         } else if (OwnedShards.indexOf(point.version()) != kept.version() || vector[0] != kept.value()) {
-            violations.add("point " + point.id() + " on node " + node + " is of version " + point.version()
-                    + " and not " + kept.version());
+            violations.add("point " + point.id() + " on node " + node + " has the wrong version or value: found version " + point.version() + ", expected " + kept.version());
         }
     }
 
@@ -382,7 +384,7 @@ public final class ChaosRun {
             violations.add("not linearizable: " + violation.explanation());
         }
         if (!report.undecidedKeys().isEmpty()) {
-            violations.add("the checker gave up on " + report.undecidedKeys());
+            violations.add("linearizability check was inconclusive for keys " + report.undecidedKeys());
         }
         return report;
     }

@@ -6,8 +6,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The threads of a run's clients. Who ends by an exception is named: a client that does nothing finds nothing, and a run without clients would hold
- * whatever the nodes do. One thread.
+ * Runs the client threads and collects their uncaught exceptions. Otherwise a run whose clients had all crashed would
+ * pass without checking anything. Not thread-safe.
  */
 final class ClientThreads {
     private final List<Thread> threads = new ArrayList<>();
@@ -15,12 +15,12 @@ final class ClientThreads {
 
     void start(String name, Runnable client) {
         Thread thread = new Thread(client, name);
-        thread.setUncaughtExceptionHandler((itself, thrown) -> died.add(name + " ended by " + thrown));
+        thread.setUncaughtExceptionHandler((itself, thrown) -> died.add(name + " failed with " + thrown));
         thread.start();
         threads.add(thread);
     }
 
-    /** Waits for all of them, which were told to stop; returns what became of those that ended by themselves. */
+    /** Joins the threads, which must have been asked to stop, and returns one message per failed thread. */
     List<String> join() {
         for (Thread thread : threads) {
             try {

@@ -14,17 +14,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
-/** Does to the nodes what an {@link Episode} says; {@link ChaosCluster#heal} ends it. One thread. */
+/**
+ * Injects the fault described by a {@link Episode}. The fault lasts until {@link ChaosCluster#heal}. Not thread-safe.
+ */
 final class Conductor {
     private static final int SLOW_FORCE_US = 50_000;
 
-    /** Longer than the node lives, however long a busy machine takes to end those before it. */
+    /** Effectively infinite: the sync must not complete before the node is killed, even on a busy machine. */
     private static final int STUCK_FORCE_US = Integer.MAX_VALUE;
 
     private static final int SLOW_CLOCK_PER_MILLE = 100;
     private static final int LARGE_POINTS = 64;
     private static final int CLOCK_JUMP_MS = 20_000;
-    /** Enough for an election, and for a client to ask again. */
+    /** Long enough for an election and a client retry. */
     private static final Duration NEXT_WRITE = Duration.ofSeconds(5);
 
     private static final Duration ACKNOWLEDGED = Duration.ofMillis(100);
@@ -54,17 +56,17 @@ final class Conductor {
         this.outages = new Outages(cluster);
     }
 
-    /** Returns the points that were written on the way and acknowledged; each has a payload. */
+    /** Returns the large points written during fault injection that are known to be committed. */
     Map<Long, ChaosClient.Kept> ledger() {
         return large.ledger();
     }
 
-    /** Sees a node off that joined on the way, so that the cluster is again what it was. */
+    /** Removes the transient node, if any, which restores the initial membership. */
     void end(Duration timeout) {
         guest.leave(timeout);
     }
 
-    /** Returns what was done, for people. */
+    /** Injects a fault and returns its description. */
     String hurt(Episode episode) throws IOException {
         int victim = victim(episode);
         int other = 1 + (victim + episode.draw() % (cluster.size() - 1)) % cluster.size();
@@ -72,52 +74,52 @@ final class Conductor {
             noise();
         }
         return switch (episode.kind()) {
-            case KILL -> "power of node " + victim + " cut, " + cutPower(1, victim, episode);
-            case KILL_ALL -> "power of all nodes cut, " + cutPower(cluster.size(), victim, episode);
+            case KILL -> "power cut on node " + victim + ", " + cutPower(1, victim, episode);
+            case KILL_ALL -> "power cut on all nodes, " + cutPower(cluster.size(), victim, episode);
             case KILL_MAJORITY ->
-                "power of a majority cut, the others cut off, " + cutPower(cluster.size() / 2 + 1, victim, episode);
+                "power cut on a majority, other nodes isolated, " + cutPower(cluster.size() / 2 + 1, victim, episode);
             case PAUSE, LONG_PAUSE -> {
                 cluster.pause(victim);
                 yield "node " + victim + " paused";
             }
             case DEAF -> {
                 cluster.cutFrom(victim, false, true);
-                yield "node " + victim + " hears nobody";
+                yield "messages to node " + victim + " dropped";
             }
             case MUTE -> {
                 cluster.cutFrom(victim, true, false);
-                yield "nobody hears node " + victim;
+                yield "messages from node " + victim + " dropped";
             }
             case ISOLATE -> {
                 cluster.cutFrom(victim, true, true);
-                yield "node " + victim + " cut off";
+                yield "node " + victim + " isolated";
             }
             case ONE_LINK_ONE_WAY -> {
                 cluster.cut(victim, other, true);
-                yield "node " + other + " does not hear node " + victim;
+                yield "messages from node " + victim + " to node " + other + " dropped";
             }
             case NOISE -> {
                 noise();
-                yield "links lose, double and hold back";
+                yield "messages randomly dropped, duplicated and delayed";
             }
             case DISK_FULL -> fillDisk(victim, episode);
             case SLOW_DISK -> {
                 cluster.faults(victim).forceDelayUs(SLOW_FORCE_US);
-                yield "disk of node " + victim + " slow";
+                yield "slow disk on node " + victim;
             }
             case SWAPPED_DISK -> {
                 cluster.swapDisk(victim);
-                yield "node " + victim + " on an empty disk, then on its own again";
+                yield "node " + victim + " restarted on a temporary empty disk";
             }
             case SLOW_CLOCK -> {
                 cluster.faults(victim).clockPerMille(SLOW_CLOCK_PER_MILLE);
                 cluster.cutFrom(victim, true, true);
-                yield "node " + victim + " cut off, and its clock at a tenth of its pace";
+                yield "node " + victim + " isolated, with its clock 10 times slower";
             }
             case CLOCK_JUMP -> {
                 int ms = 1 + episode.draw() % CLOCK_JUMP_MS;
                 cluster.faults(victim).clockJumpMs(ms);
-                yield "clock of node " + victim + " jumps ahead by " + ms + " ms";
+                yield "clock of node " + victim + " advanced by " + ms + " ms";
             }
             case HAND_OFF -> handOff(episode);
             case FIGURE_8 -> figureEight.play(random);
@@ -139,8 +141,9 @@ final class Conductor {
     }
 
     /**
-     * Forces are stuck just before, so that there is something that is written and not forced; and if there are others, they are cut off, so that
-     * they know nothing of it. Waits for an acknowledgement that should not be there.
+     * Cuts power to {@code count} nodes. Syncs are stalled first so that there is unsynced data to lose, and a brief
+     * wait gives a faulty node time to acknowledge that data. If there are several victims, the other nodes are
+     * isolated so that they have no copy of it.
      */
     private String cutPower(int count, int first, Episode episode) throws IOException {
         List<Integer> victims = new ArrayList<>();
@@ -153,7 +156,7 @@ final class Conductor {
             }
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(100, 300)));
-        awaitAcknowledgement(NEXT_WRITE); // those who were cut off may have led
+        awaitAcknowledgement(NEXT_WRITE); // an isolated node may have been a leader
         victims.forEach(node -> cluster.faults(node).forceDelayUs(STUCK_FORCE_US));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(5, 50)));
         cluster.awaitUnforced(first, NEXT_WRITE);
@@ -163,7 +166,7 @@ final class Conductor {
         for (int node : victims) {
             lost += cluster.cutPower(node, episode.keepsSome(), random);
         }
-        return lost + " sectors lost" + (episode.keepsSome() ? ", some kept" : "");
+        return lost + " sectors lost" + (episode.keepsSome() ? " (torn writes)" : "");
     }
 
     private void awaitAcknowledgement(Duration timeout) {
@@ -173,16 +176,16 @@ final class Conductor {
         }
     }
 
-    /** Files take their blocks ahead of need, and the small points of the clients might never ask for another. */
+    /** Fills the disk and writes large points. Files are preallocated, so small writes might never need a new block. */
     private String fillDisk(int victim, Episode episode) throws IOException {
         cluster.fillDisk(victim);
         writeLargePoints();
         if (!episode.dies()) {
-            return "disk of node " + victim + " full";
+            return "disk full on node " + victim;
         }
         cluster.processes().kill(victim);
         cluster.start(victim);
-        return "disk of node " + victim + " full, and the node started again on it";
+        return "disk full on node " + victim + ", node restarted";
     }
 
     private void writeLargePoints() {
@@ -201,7 +204,7 @@ final class Conductor {
         }
     }
 
-    /** Every shard that is written to once for each point moves to the next group. */
+    /** Migrates every ledger shard to another group. */
     private String handOff(Episode episode) {
         ShardTable table = client.shards().table();
         List<Integer> groups = client.groupIds();
@@ -213,9 +216,9 @@ final class Conductor {
                 client.shards().move(shard, to);
                 moves.add(shard + " to group " + to);
             } catch (GrapeException refused) {
-                moves.add(shard + " refused with " + refused.code());
+                moves.add(shard + " rejected with " + refused.code());
             }
         }
-        return "hand-off of shards " + String.join(", ", moves);
+        return "migration of shards " + String.join(", ", moves);
     }
 }

@@ -3,17 +3,17 @@ package io.grape.benchmarks.chaos;
 import java.util.random.RandomGenerator;
 
 /**
- * One thing that goes wrong, and for how long.
+ * A scheduled fault.
  *
- * @param kind       what
- * @param onLeader   the leader of that moment suffers it; otherwise the node that {@code draw} picks
- * @param draw       picks nodes, and what chance decides
- * @param lastsMs    until it is healed
- * @param quietMs    afterwards
- * @param noisy      messages are lost, doubled and held back meanwhile
+ * @param kind type of fault
+ * @param onLeader whether to target the current leader instead of a random node
+ * @param draw random value that selects the nodes and the variant of the fault
+ * @param lastsMs time until the fault is healed
+ * @param quietMs fault-free time after healing
+ * @param noisy whether messages are also dropped, duplicated and delayed at random
  */
 record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, boolean noisy) {
-    /** What goes wrong. */
+    /** The types of fault. The {@code --faults} option selects them by name. */
     enum Kind {
         KILL(1, 0),
         KILL_ALL(2, 0),
@@ -27,15 +27,15 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
         DISK_FULL(2, 2_000),
         SLOW_DISK(1, 0),
         SWAPPED_DISK(1, 0),
-        /** A leader is cut off, and its own clock does not tell it that time passes: only asking the others can. */
+        /** Isolates a node and slows its clock, so only a quorum check can reveal that it has lost leadership. */
         SLOW_CLOCK(1, 1_500),
         CLOCK_JUMP(1, 0),
         HAND_OFF(2, 500),
-        /** The order of elections of figure 8 of the Raft paper; see {@link FigureEight}. */
+        /** The election sequence from figure 8 of the Raft paper; see {@link FigureEight}. */
         FIGURE_8(1, 1_500),
-        /** A node more joins; the next time it is told to go, and then it goes. What that takes goes on while other things go wrong. */
+        /** Adds, drains or removes an extra node, one step per event. The change overlaps with later faults. */
         MEMBERSHIP(3, 1_000),
-        /** So long that the others give up its streams. */
+        /** Pauses a node for long enough that its peers' streams time out. */
         LONG_PAUSE(1, BEYOND_TIMEOUTS_MS),
         PARTITION(1, 0),
         FIREWALL(1, 0),
@@ -50,17 +50,17 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
             this.leastMs = leastMs;
         }
 
-        /** Returns how often it comes in a round of the schedule. */
+        /** Returns the number of occurrences per round of the schedule. */
         int weight() {
             return weight;
         }
 
-        /** Returns whether it is one of the {@link Outages}, which loopback does not have. */
+        /** Returns whether this fault uses {@link Outages}, which is unavailable on loopback. */
         boolean needsNetwork() {
             return this == PARTITION || this == FIREWALL || this == NO_ROUTE || this == BAD_LINK;
         }
 
-        /** Returns whether it may end streams between processes that live on. */
+        /** Returns whether this fault can time out streams between running processes. */
         boolean breaksStreams() {
             return needsNetwork() || this == LONG_PAUSE;
         }
@@ -70,7 +70,7 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
     private static final int LONGEST_MS = 2_500;
     private static final int QUIET_MS = 1_500;
 
-    /** Aeron's sender gives a stream up after 5 s of silence, and its receiver after 10. */
+    /** Exceeds Aeron's stream inactivity timeouts: 5 s at the sender and 10 s at the receiver. */
     private static final int BEYOND_TIMEOUTS_MS = 12_000;
 
     private static final int LONGEST_OUTAGE_MS = 2 * BEYOND_TIMEOUTS_MS;
@@ -84,22 +84,22 @@ record Episode(Kind kind, boolean onLeader, int draw, int lastsMs, int quietMs, 
         return new Episode(kind, onLeader, draw, lastsMs, quietMs, random.nextInt(3) == 0);
     }
 
-    /** Returns which of the forms of a fault it takes, from 0. */
+    /** Returns the zero-based variant of the fault to inject. */
     int oneOf(int forms) {
         return (draw >> 3) % forms;
     }
 
-    /** Returns whether a fault of the network lies between a node and the clients too. */
+    /** Returns whether a network fault also affects client traffic. */
     boolean hitsClients() {
         return (draw & 4) == 0;
     }
 
-    /** Returns whether a process is killed besides, where the fault leaves that open. */
+    /** Returns whether to also kill the process, for faults in which that is optional. */
     boolean dies() {
         return (draw & 2) == 0;
     }
 
-    /** Returns whether what was written and not forced is partly kept when the power is cut. */
+    /** Returns whether a power cut loses a random subset of the unsynced sectors instead of all of them. */
     boolean keepsSome() {
         return (draw & 1) == 0;
     }

@@ -25,15 +25,17 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The order of elections in which a leader that commits entries of older terms by counting loses them (Ongaro and Ousterhout, "In search of an
- * understandable consensus algorithm", figure 8 and section 5.4.2). Chance all but never brings it about. One thread.
+ * Forces the election sequence that loses data if a leader commits entries from earlier terms by counting replicas
+ * (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 8 and section 5.4.2). Random
+ * faults almost never produce it. Not thread-safe.
  *
  * <ol>
- *   <li>The leader of a group is cut off with more entries than go into one append.
- *   <li>Another node is elected, and its own entries reach nobody; it is cut off.
- *   <li>The first one comes back, is elected again, and sends the old entries to the third node; those of its new term are lost. As soon as an old one is
- *       acknowledged or can be read there, or after a while, its process is killed.
- *   <li>The second one comes back. It is elected, because its last entry is newer, and writes over what the third one was sent.
+ *   <li>Leader A is isolated with more uncommitted entries than fit in one append.
+ *   <li>Node B is elected, fails to replicate its own entries, and is isolated.
+ *   <li>A is reconnected and re-elected. It replicates its old entries to node C, while entries from its new term are
+ *       dropped. A is killed once an old entry is acknowledged or readable, or after a timeout.
+ *   <li>B is reconnected. It wins the election because its last entry has a higher term, and overwrites the entries on
+ *       C.
  * </ol>
  */
 final class FigureEight {
@@ -60,14 +62,14 @@ final class FigureEight {
         this.shared = shared;
     }
 
-    /** Returns what was done, for people. */
+    /** Runs the sequence on the group of a random ledger shard and returns a description of the outcome. */
     String play(RandomGenerator random) {
         List<Integer> shards = List.copyOf(shared.keptShards());
         int shard = shards.get(random.nextInt(shards.size()));
         int group = client.shards().table().groupOf(shard);
         int first = leader(group, -1, List.of());
         if (first < 0) {
-            return "figure 8: nobody leads group " + group;
+            return "figure 8: no leader in group " + group;
         }
         try (GrapeClient pinned = GrapeClient.connect(ClientConfig.builder()
                 .pinnedEndpoint(cluster.processes().endpoint(first))
@@ -77,7 +79,7 @@ final class FigureEight {
                 .build())) {
             return "figure 8 in group " + group + ": " + play(pinned, shard, group, first);
         } catch (GrapeException refused) {
-            return "figure 8 in group " + group + ": refused with " + refused.code();
+            return "figure 8 in group " + group + ": rejected with " + refused.code();
         }
     }
 
@@ -92,7 +94,7 @@ final class FigureEight {
         List<CompletableFuture<?>> writes = write(pinned, shard, points);
         int second = leader(group, term, others);
         if (second < 0) {
-            return "nobody is elected after node " + first;
+            return "no leader elected after isolating node " + first;
         }
         cluster.cutFrom(second, true, true);
         cluster.faults(first).noOwnEntries();
@@ -111,11 +113,13 @@ final class FigureEight {
             cluster.faults(node).noAppends(false);
             others.stream().filter(peer -> peer != node).forEach(peer -> cluster.cut(node, peer, false));
         }
-        return "nodes " + first + ", " + second + (again < 0 ? "" : " and " + first + " again") + " lead, " + known
-                + " writes acknowledged or seen, then node " + first + " dies";
+        return "leaders " + first + ", " + second + (again < 0 ? "" : ", " + first) + "; " + known + " writes acknowledged or read; node " + first + " killed";
     }
 
-    /** Whether a node shows any of the points: what is applied is committed, and must be there for good. */
+    /**
+     * Reads a sample of the points from a node and returns whether any is visible. Visible points are added to the
+     * ledger, because an applied entry is committed and must never be lost.
+     */
     private boolean see(int node, Map<Long, Integer> points) {
         long[] some =
                 points.keySet().stream().limit(SEEN).mapToLong(Long::longValue).toArray();
@@ -148,7 +152,11 @@ final class FigureEight {
         return writes;
     }
 
-    /** Waits for one of some nodes, of all if none are named, to lead a group in a term after a given one; returns it, or -1. */
+    /**
+     * Waits for one of {@code nodes} (any node, if empty) to lead the group in a term above {@code afterTerm}.
+     *
+     * @return the leader's id, or -1 on timeout
+     */
     private int leader(int group, long afterTerm, List<Integer> nodes) {
         int[] leader = {-1};
         await(ELECTED, () -> {

@@ -10,8 +10,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 
 /**
- * A node that joins the cluster, is drained and goes, one step a call, so that other things go wrong in between. After it comes another one, with
- * a number of its own. Requests that are refused are made again at the next step. One thread.
+ * Adds, drains and removes an extra node, one step per call, so that other faults occur between the steps. Each cycle
+ * uses a new node id. A rejected step is retried on the next call. Not thread-safe.
  */
 final class Guest {
     private static final int NOBODY = 0;
@@ -28,21 +28,21 @@ final class Guest {
     }
 
     /**
-     * Takes the next step.
+     * Performs the next membership step.
      *
-     * @param dies whether its process is also killed; healing starts it again
-     * @return what was done, for people
+     * @param dies whether to also kill the node's process; healing restarts it
+     * @return a description of the step
      */
     String next(boolean dies) throws IOException {
         String did;
         try {
             did = step();
         } catch (GrapeException refused) {
-            did = "a step of node " + node + " refused with " + refused.code();
+            did = "membership change for node " + node + " rejected with " + refused.code();
         }
         if (dies && node != NOBODY && cluster.processes().isRunning(node)) {
             cluster.processes().kill(node);
-            did += "; it dies";
+            did += "; process killed";
         }
         return did;
     }
@@ -57,32 +57,32 @@ final class Guest {
             client.admin().addNode(node, cluster.processes().endpoint(node));
             isNamed = true;
             cluster.start(node);
-            return "node " + node + " joins";
+            return "node " + node + " added";
         }
         if (!isDraining) {
             client.admin().drain(node);
             isDraining = true;
-            return "node " + node + " is drained";
+            return "node " + node + " draining";
         }
         ReplicaPlacement placement = client.admin().placement();
         int left = placement.groupsOf(node).size();
         if (left > 0) {
-            return "node " + node + " is still drained, " + left + " replicas are left";
+            return "node " + node + " still draining, " + left + " replicas remaining";
         }
         if (placement.hasNode(node)) {
-            // Unless an answer to this was lost.
+            // Skipped if an earlier attempt succeeded but its response was lost.
             client.admin().removeNode(node);
         }
-        String did = "node " + node + " leaves";
+        String did = "node " + node + " removed";
         cluster.processes().retire(node);
         node = NOBODY;
         return did;
     }
 
     /**
-     * Lets it go, if there is one, step by step and without other faults.
+     * Performs the remaining steps to remove the current node, if any.
      *
-     * @throws GrapeException TIMED_OUT if it does not get there
+     * @throws GrapeException with {@code TIMED_OUT} if the node is not removed in time
      */
     void leave(Duration timeout) {
         if (node != NOBODY) {

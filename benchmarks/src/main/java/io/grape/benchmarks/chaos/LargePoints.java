@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Points with long payloads, each written once, for faults that need many bytes. Any thread.
+ * Writes ledger points with large payloads, for faults that need a high data volume. Thread-safe.
  *
- * @param collection that they are written to
- * @param ledger     those that were acknowledged or seen, by id
+ * @param collection target collection
+ * @param ledger points that were acknowledged or read, by id
  */
 record LargePoints(CollectionInfo collection, Map<Long, ChaosClient.Kept> ledger) {
     private static final int PAYLOAD_BYTES = 60_000;
@@ -20,7 +20,7 @@ record LargePoints(CollectionInfo collection, Map<Long, ChaosClient.Kept> ledger
         this(collection, new ConcurrentHashMap<>());
     }
 
-    /** Writes a point, given by id and value. One that fails stays out of the ledger, and nothing is asked of it. */
+    /** Writes an (id, value) point and adds it to the ledger once acknowledged. Failed writes are not verified. */
     CompletableFuture<?> write(GrapeClient client, Map.Entry<Long, Integer> point) {
         long id = point.getKey();
         int value = point.getValue();

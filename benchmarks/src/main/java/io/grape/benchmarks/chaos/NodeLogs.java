@@ -5,39 +5,40 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the nodes of a run said. Healing starts whoever has ended, and peers repair whoever is damaged, so neither shows in what clients see; but no
- * fault of the schedule may damage a node, and only a full disk may end one. One thread.
+ * Scans node logs for crashes and corruption. Clients observe neither, because healing restarts nodes and peers
+ * repair corrupt replicas. No scheduled fault may corrupt data, and only a full disk may cause a node to exit. Not
+ * thread-safe.
  */
 final class NodeLogs {
     private static final List<String> NO_ROOM = List.of("code=STORAGE_FULL", "code=DISK_SPACE");
     private static final List<String> FORBIDDEN = List.of(
-            "node stops",
-            "node ends",
+            "Fatal error, stopping node",
+            "Node exited",
             "Exception in thread",
             "A fatal error has been detected",
-            "contradicts what is committed",
+            "conflict with committed entries",
             "Journal corruption detected",
-            "checkpoint damaged",
-            "checkpoint given up",
+            "Checkpoint corrupt",
+            "Checkpoint discarded",
             "this replica does not hold",
-            "the new owner's rows are not");
+            "Migration halted");
 
     private final List<String> violations = new ArrayList<>();
     private int checkpointsLoaded;
     private int snapshotsInstalled;
     private int stopsWithoutRoom;
 
-    /** Takes in the log of all lives of a node. */
+    /** Scans a node's log, which covers all of its restarts. */
     void read(int node, Stream<String> lines) {
         lines.forEach(line -> {
-            if (line.contains("checkpoint loaded")) {
+            if (line.contains("Checkpoint loaded")) {
                 checkpointsLoaded++;
-            } else if (line.contains("snapshot installed")) {
+            } else if (line.contains("Snapshot installed")) {
                 snapshotsInstalled++;
             } else if (NO_ROOM.stream().anyMatch(line::contains)) {
-                stopsWithoutRoom += line.contains("node ends") ? 1 : 0;
+                stopsWithoutRoom += line.contains("Node exited") ? 1 : 0;
             } else if (FORBIDDEN.stream().anyMatch(line::contains)) {
-                violations.add("node " + node + " said: " + line);
+                violations.add("node " + node + " logged: " + line);
             }
         });
     }
@@ -46,9 +47,8 @@ final class NodeLogs {
         return List.copyOf(violations);
     }
 
-    /** Returns what the faults made the nodes do, for people: a run that did none of it has not tested it. */
+    /** Returns a summary of the recovery paths that the run exercised. */
     String summary() {
-        return checkpointsLoaded + " checkpoints loaded, " + snapshotsInstalled + " snapshots installed, "
-                + stopsWithoutRoom + " stops for want of room";
+        return checkpointsLoaded + " checkpoints loaded, " + snapshotsInstalled + " snapshots installed, " + stopsWithoutRoom + " disk-full exits";
     }
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The faults of a cluster that has a {@link Network}. Each returns what was done, for people. One thread. */
+/** Injects packet-level faults into a cluster's {@link Network} and returns their descriptions. Not thread-safe. */
 final class Outages {
     private static final int NARROW_MEGABITS = 4;
 
@@ -17,7 +17,7 @@ final class Outages {
         this.cluster = cluster;
     }
 
-    /** Nothing gets to a node, or from it, or both. */
+    /** Drops all datagrams to a node, from it, or both. */
     String partition(int node, Episode episode) throws IOException {
         List<Integer> others = others(node, episode);
         int direction = episode.oneOf(3);
@@ -27,23 +27,21 @@ final class Outages {
         if (direction != 1) {
             cluster.network().filter(List.of(node), others, Fate.LOST);
         }
-        return "datagrams " + List.of("from", "to", "from and to").get(direction) + " node " + node + " lost"
-                + whose(episode);
+        return "datagrams " + List.of("from", "to", "from and to").get(direction) + " node " + node + " dropped" + whose(episode);
     }
 
-    /** A node lives and sends, but whoever sends to it is told otherwise. */
+    /** Rejects datagrams to a node with an ICMP error. The node keeps running and can still send. */
     String firewall(int node, Episode episode) throws IOException {
         boolean seemsGone = episode.oneOf(2) == 0;
         cluster.network().filter(others(node, episode), List.of(node), seemsGone ? Fate.PORT_CLOSED : Fate.PROHIBITED);
-        return "datagrams to node " + node + (seemsGone ? " refused as by a closed port" : " prohibited")
-                + whose(episode);
+        return "datagrams to node " + node + " rejected with " + (seemsGone ? "port-unreachable" : "host-prohibited") + whose(episode);
     }
 
-    /** Calls to send fail: those of a node, or those for it. */
+    /** Makes send calls fail, either by removing the route to a node or by disabling its interface. */
     String noRoute(int node, Episode episode) throws IOException {
         if (episode.oneOf(2) == 0) {
             cluster.network().withdrawRoute(others(node, episode), node);
-            return "datagrams to node " + node + " without a route" + whose(episode);
+            return "no route to node " + node + whose(episode);
         }
         cluster.network().takeDown(node);
         if (!episode.dies()) {
@@ -51,17 +49,17 @@ final class Outages {
         }
         cluster.processes().kill(node);
         cluster.start(node);
-        return "interface of node " + node + " down, and the node started again without it";
+        return "interface of node " + node + " down, node restarted";
     }
 
-    /** Some datagrams pass, so that no stream times out. */
+    /** Degrades a node's link. Enough datagrams pass that no stream times out. */
     String badLink(int node, Episode episode) throws IOException {
         return switch (episode.oneOf(3)) {
             case 0 -> {
                 cluster.network().narrow(node, NARROW_MEGABITS);
-                yield "link of node " + node + " at " + NARROW_MEGABITS + " Mbit/s";
+                yield "link of node " + node + " limited to " + NARROW_MEGABITS + " Mbit/s";
             }
-            case 1 -> "long datagrams" + lose(node, episode, Fate.LONG_ONES_LOST);
+            case 1 -> "large datagrams" + lose(node, episode, Fate.LONG_ONES_LOST);
             default -> "a quarter of the datagrams" + lose(node, episode, Fate.MANY_LOST);
         };
     }
@@ -69,10 +67,10 @@ final class Outages {
     private String lose(int node, Episode episode, Fate fate) throws IOException {
         cluster.network().filter(others(node, episode), List.of(node), fate);
         cluster.network().filter(List.of(node), others(node, episode), fate);
-        return " from and to node " + node + " lost" + whose(episode);
+        return " from and to node " + node + " dropped" + whose(episode);
     }
 
-    /** A few datagrams are lost between any two hosts. */
+    /** Drops 5% of the datagrams between all hosts. */
     void noise() throws IOException {
         cluster.network().filter(hosts(), hosts(), Fate.FEW_LOST);
     }
@@ -90,6 +88,6 @@ final class Outages {
     }
 
     private static String whose(Episode episode) {
-        return episode.hitsClients() ? "" : ", but for the clients'";
+        return episode.hitsClients() ? "" : " (clients unaffected)";
     }
 }

@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * A client that does not follow the leader: it asks one node after the other for linearizable reads, also the one that others have given up.
- * Who does not lead must refuse, and who believes to lead must not answer what is old. Thread: its own.
+ * Sends linearizable reads to random nodes instead of following the leader, so that it also reaches deposed leaders.
+ * A follower must reject the read, and a deposed leader must not return stale data. Runs on its own thread.
  */
 final class PinnedReader implements Runnable {
     private static final Duration TIMEOUT = Duration.ofMillis(200);
@@ -63,7 +63,7 @@ final class PinnedReader implements Runnable {
                         .join();
                 ChaosClient.takeDown(history, id, result.points().getFirst(), result.position());
             } catch (GrapeException | CompletionException open) {
-                // The call stays without an answer in the history; a read without an answer says nothing.
+                // The read remains incomplete in the history, where it imposes no constraint.
                 LockSupport.parkNanos(PAUSE_NS);
             }
             LockSupport.parkNanos(PAUSE_NS);

@@ -19,8 +19,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * After a fault that may have outlasted the streams: each client must write again, and read what it wrote from every node. A stream that stays dead
- * would otherwise be hidden by the majority, and mended by the next kill. One thread.
+ * Verifies that streams reconnect after an outage: every client must be able to write a point and read it from every
+ * node. Without this check, the remaining quorum would mask a broken stream until the next restart repaired it. Not
+ * thread-safe.
  */
 final class Reunion {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -37,7 +38,7 @@ final class Reunion {
         this.shared = shared;
     }
 
-    /** Waits for it; returns what was violated, if it does not come. */
+    /** Waits until every client passes the check. Returns a violation on timeout. */
     Optional<String> await(List<GrapeClient> clients) throws IOException {
         long beginNs = System.nanoTime();
         List<Integer> shards = List.copyOf(shared.keptShards());
@@ -46,10 +47,10 @@ final class Reunion {
             if (missing.isEmpty()) {
                 done++;
             } else if (System.nanoTime() - beginNs > PATIENCE.toNanos()) {
-                return Optional.of(PATIENCE.toSeconds() + " s after a fault client " + done + " " + missing.get());
+                return Optional.of("not recovered " + PATIENCE.toSeconds() + " s after a fault: client " + done + " " + missing.get());
             } else {
                 LockSupport.parkNanos(PAUSE.toNanos());
-                // One that had met a full disk may have ended late.
+                // A node that ran out of disk space may have exited after healing.
                 cluster.processes().startAll();
             }
         }
@@ -70,7 +71,7 @@ final class Reunion {
                         .getAsync(collection, new long[] {point.getKey()}, false, Consistency.atLeast(List.of(written)))
                         .join();
                 if (read.presentCount() == 0) {
-                    return Optional.of("does not find its write on node " + node);
+                    return Optional.of("cannot find its write on node " + node);
                 }
             }
             return Optional.empty();
@@ -79,13 +80,13 @@ final class Reunion {
         }
     }
 
-    /** Returns how long it took, for people. */
+    /** Returns a summary of the recovery times. */
     String summary() {
         return tookNs.getCount() == 0
-                ? "none came to an end"
+                ? "no recoveries recorded"
                 : String.format(
                         Locale.ROOT,
-                        "%d, after which all worked again in %.1f s on average, %.1f at most",
+                        "%d, recovery time mean %.1f s, max %.1f s",
                         tookNs.getCount(),
                         tookNs.getAverage() / 1e9,
                         tookNs.getMax() / 1e9);

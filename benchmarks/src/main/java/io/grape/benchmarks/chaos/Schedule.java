@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * Which episodes come, drawn from a seed: in each round every kind as often as it weighs, in an order of chance, so that no run of some
- * minutes goes without one.
+ * Generates a seeded sequence of faults. Each round contains every kind as many times as its weight, in random order,
+ * so a run of a few minutes covers all kinds. Not thread-safe.
  */
 final class Schedule {
     private final RandomGenerator random;
@@ -20,9 +20,9 @@ final class Schedule {
     private final Deque<Kind> left = new ArrayDeque<>();
 
     /**
-     * @param only       these kinds, by name; all that can be had if there are none
-     * @param hasNetwork whether the nodes have hosts of their own
-     * @throws IllegalArgumentException if a kind is unknown or cannot be had
+     * @param only fault kinds to include, or empty for all available kinds
+     * @param hasNetwork whether each node has its own network namespace
+     * @throws IllegalArgumentException if a kind is unknown or unavailable
      */
     Schedule(RandomGenerator random, List<String> only, boolean hasNetwork) {
         this.random = random;
@@ -37,7 +37,7 @@ final class Schedule {
                 : only.stream().map(Schedule::kind).toList();
         if (!hasNetwork && kinds.stream().anyMatch(Kind::needsNetwork)) {
             throw new IllegalArgumentException(
-                    "on loopback there are no faults of the network; bin/own-network says what this machine lacks");
+                    "network faults are unavailable on loopback; run bin/own-network to see what is missing");
         }
         return kinds;
     }
@@ -47,8 +47,7 @@ final class Schedule {
             return Kind.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
         } catch (IllegalArgumentException unknown) {
             throw new IllegalArgumentException(
-                    "no fault '" + name + "'; there are "
-                            + Arrays.toString(Kind.values()).toLowerCase(Locale.ROOT),
+                    "unknown fault '" + name + "'; expected one of " + Arrays.toString(Kind.values()).toLowerCase(Locale.ROOT),
                     unknown);
         }
     }

@@ -1,8 +1,9 @@
 /**
- * Chaos on real processes: nodes are killed, paused, cut off, slowed, swapped and starved of disk on a seeded schedule while clients
- * write and read and shards move; what the clients were told is then held against what is there.
+ * Chaos tests against real node processes. A seeded schedule injects crashes, pauses, partitions, clock and disk
+ * faults, and shard migrations while clients read and write. The run then checks that the history is linearizable and
+ * that no acknowledged write was lost.
  *
- * <p>{@code ChaosRun} conducts on one thread; each client has its own.
+ * <p>Start with {@code ChaosRun}, which drives the test from one thread. Each client has its own thread.
  */
 @NullMarked
 package io.grape.benchmarks.chaos;

@@ -19,40 +19,40 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** {@code grape bench all}: one benchmark after the other, and one table at the end. */
+/** {@code grape bench all}: runs every benchmark in sequence and prints a summary table. */
 @Command(
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs every benchmark, one after the other. With --quick in short forms, about a quarter of an hour on two cores: to see that they all work.",
-            "At full size it takes hours, and needs the data of bin/fetch-data."
+            "Runs every benchmark in sequence. With --quick, runs a smoke test " + "that takes about 15 minutes on two cores.",
+            "A full run takes hours and requires the datasets from bin/fetch-data."
         })
 final class AllCommand implements Callable<Integer> {
     private static final int FAILED = 1;
 
-    /** The graph and the id map are filled anew for each of their figures, which takes minutes. */
+    /** Excludes the graph and id map benchmarks, whose setup takes minutes. */
     private static final List<String> QUICK_MICRO = List.of("Router", "Codec", "Core", "Journal", "Kernel");
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
     @Option(
             names = "--without",
             split = ",",
             paramLabel = "NAME",
-            description = "Benchmarks to leave out, such as micro,vectors.")
+            description = "Benchmarks to skip, for example micro,vectors.")
     private List<String> without = List.of();
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}).")
+            description = "Directory on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override
@@ -61,7 +61,7 @@ final class AllCommand implements Callable<Integer> {
         Files.createDirectories(directory);
         Report report = new Report("All benchmarks", List.of(new Column("seconds", 0), Column.lower("failed", 0)))
                 .facts(Machine.describe(directory))
-                .fact("form", quick ? "short: that they work, not what they show" : "full");
+                .fact("form", quick ? "quick (smoke test; results are not representative)" : "full");
         CommandLine commands = spec.parent().commandLine();
         List<String> common = common();
         StolenTime atBegin = StolenTime.now();
@@ -85,7 +85,7 @@ final class AllCommand implements Callable<Integer> {
         return failed == 0 ? 0 : FAILED;
     }
 
-    /** What was said to this command, for the others. */
+    /** Returns the options to pass on to each benchmark. */
     private List<String> common() {
         List<String> common = new ArrayList<>(
                 List.of("--out", bench.out().toString(), "--svg", bench.svg().toString()));

@@ -10,12 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench search-under-ingest}: what points that arrive cost those who search. */
+/** {@code grape bench search-under-ingest}: measures the effect of ingestion on search latency. */
 @Command(
         name = "search-under-ingest",
         mixinStandardHelpOptions = true,
-        description = "Latency of searches while points arrive and are linked, in one process without replication.")
-@SuppressWarnings("NullAway.Init") // picocli sets the fields
+        description = "Measures search latency during ingestion and indexing, in one process without replication.")
+@SuppressWarnings("NullAway.Init") // injected by picocli
 final class ArrivalsCommand implements Callable<Integer> {
     @ParentCommand
     private BenchCommand bench;
@@ -23,32 +23,32 @@ final class ArrivalsCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             defaultValue = "glove-100",
-            description = "glove-100, minilm-384, mnist-784 (default: ${DEFAULT-VALUE}).")
+            description = "Dataset: glove-100, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
     private String set;
 
-    @Option(names = "--rate", defaultValue = "20000", description = "Points a second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "20000", description = "Points ingested per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--searches", defaultValue = "1000", description = "Searches a second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--searches", defaultValue = "1000", description = "Searches per second (default: ${DEFAULT-VALUE}).")
     private int searches;
 
-    @Option(names = "--beam", defaultValue = "64", description = "Of each search (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--ef", defaultValue = "64", description = "Candidate list size for each search (default: ${DEFAULT-VALUE}).")
     private int beam;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Of each stretch (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "10", description = "Duration of each phase (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--rounds",
             defaultValue = "6",
-            description = "Whose searches are counted together; a minute each (default: ${DEFAULT-VALUE}).")
+            description = "Number of rounds to aggregate, about one minute each (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
-            description = "Where prepared sets are kept (default: ${DEFAULT-VALUE}).")
+            description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
     private Path work;
 
     @Override

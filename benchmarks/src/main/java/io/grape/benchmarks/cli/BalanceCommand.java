@@ -8,28 +8,28 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench balance}: whether nodes work alike. */
+/** {@code grape bench balance}: measures how evenly load is distributed across nodes. */
 @Command(
         name = "balance",
         mixinStandardHelpOptions = true,
         description =
-                "Requests, journal bytes and processor time of each node under writes and searches, and how far they are apart.")
+                "Compares requests, journal bytes and CPU time across nodes under write and search load.")
 final class BalanceCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--nodes", defaultValue = "5", description = "3 to 9 processes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "5", description = "Number of nodes, from 3 to 9 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
-    @Option(names = "--seconds", defaultValue = "60", description = "Of each load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "60", description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** {@code grape bench}: measures, beside peers where there are any, and leaves a table and a JSON file. */
+/** {@code grape bench}: the parent of all benchmark commands. Holds their common options and writes their reports. */
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
@@ -39,12 +39,12 @@ import picocli.CommandLine.Spec;
             SystemCommand.class,
             VectorsCommand.class
         },
-        description = "Measures Grape beside its peers, in one run; ends with tables, JSON files and pictures.")
+        description = "Benchmarks Grape against other systems and writes tables, JSON results and charts.")
 final class BenchCommand implements Runnable {
     private StolenTime atBegin = StolenTime.now();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Option(
@@ -52,37 +52,37 @@ final class BenchCommand implements Runnable {
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
             defaultValue = "target/bench",
-            description = "Where the JSON files go (default: ${DEFAULT-VALUE}).")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+            description = "Directory for JSON results (default: ${DEFAULT-VALUE}).")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path out;
 
     @Option(
             names = "--svg",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "Where the pictures go, as SVG files (default: beside the JSON files).")
+            description = "Directory for SVG charts (default: same as --out).")
     @Nullable
     private Path svg;
 
     @Option(
             names = "--quick",
             scope = ScopeType.INHERIT,
-            description = "Short runs: to see that it works, not for figures.")
+            description = "Run a short smoke test. The results are not representative.")
     private boolean quick;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name a benchmark: see --help");
+        throw new ParameterException(spec.commandLine(), "Missing benchmark name; see --help");
     }
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "The hot paths one by one, by JMH, with bytes allocated per operation.")
+            description = "Runs JMH microbenchmarks of the hot paths and reports bytes allocated per operation.")
     int micro(
             @Parameters(
                             arity = "0..*",
                             paramLabel = "PATTERN",
-                            description = "Regular expressions over Class.method; without one everything runs.")
+                            description = "Regular expressions that select benchmarks by Class.method (default: all).")
                     List<String> patterns)
             throws RunnerException, IOException {
         finish(
@@ -103,13 +103,13 @@ final class BenchCommand implements Runnable {
         return svg == null ? out : svg;
     }
 
-    /** Prints a report and writes its files. */
+    /** Prints a report and writes its JSON file and charts. */
     void finish(Report report, String name) throws IOException {
         Path file = out.resolve(name + ".json");
         double stolen = StolenTime.now().percentSince(atBegin);
         report.fact(
-                "processor time that the host kept, of the whole run",
-                Double.isNaN(stolen) ? "not known" : String.format(Locale.ROOT, "%.1f %%", stolen));
+                "CPU steal time",
+                Double.isNaN(stolen) ? "unknown" : String.format(Locale.ROOT, "%.1f %%", stolen));
         report.print(writer());
         report.writeJson(file);
         writer().println("written to " + file);
@@ -118,7 +118,7 @@ final class BenchCommand implements Runnable {
         }
     }
 
-    /** Says when the run began that the next reports are of, where one process makes several. */
+    /** Sets the CPU steal time baseline for subsequent reports, when one process runs several benchmarks. */
     void begin(StolenTime then) {
         atBegin = then;
     }

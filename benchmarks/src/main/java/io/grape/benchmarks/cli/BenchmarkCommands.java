@@ -3,7 +3,7 @@ package io.grape.benchmarks.cli;
 import io.grape.cli.CommandProvider;
 import java.util.List;
 
-/** Brings {@code grape bench} and {@code grape chaos}. */
+/** Registers {@code grape bench} and {@code grape chaos} with the CLI. */
 public final class BenchmarkCommands implements CommandProvider {
     @Override
     public List<Object> commands() {

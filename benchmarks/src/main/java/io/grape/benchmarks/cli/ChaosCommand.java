@@ -17,45 +17,44 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code grape chaos}: real processes, faults on a seeded schedule, and a judgement. */
+/** {@code grape chaos}: injects faults into real node processes and checks durability and linearizability. */
 @Command(
         name = "chaos",
         mixinStandardHelpOptions = true,
         description = {
-            "Hurts real node processes on a seeded schedule while clients write and read, then checks that nothing acknowledged is"
-                    + " lost and that every history is linearizable.",
-            "The schedule follows from the seed; when the faults meet which request does not."
+            "Injects faults into real node processes while clients read and write, then checks that" + " no acknowledged write was lost and that the history is linearizable.",
+            "The seed determines the fault schedule, but not how faults interleave with requests."
         })
 final class ChaosCommand implements Callable<Integer> {
     private static final int VIOLATED = 1;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of the schedule; without one it is drawn and printed.")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for the fault schedule (default: random, printed at startup).")
     @Nullable
     private Long seed;
 
-    @Option(names = "--minutes", defaultValue = "1", description = "Of faults in a run (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--minutes", defaultValue = "1", description = "Duration of fault injection per run (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(
             names = "--runs",
             defaultValue = "1",
-            description = "With the seed, the seed + 1 ... (default: ${DEFAULT-VALUE}).")
+            description = "Number of runs, with consecutive seeds (default: ${DEFAULT-VALUE}).")
     private int runs;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "3 or 5 processes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes: 3 or 5 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--groups",
             paramLabel = "N",
-            description = "That hold points (default: one for each node). From 32 on, idle ones rest.")
+            description = "Number of data groups (default: one per node). With 32 or more, idle groups hibernate.")
     private int groups;
 
-    @Option(names = "--defect", hidden = true, description = "Breaks the nodes in a known way: the run must notice.")
+    @Option(names = "--defect", hidden = true, description = "Inject a known bug that the run must detect.")
     @Nullable
     private String defect;
 
@@ -63,27 +62,27 @@ final class ChaosCommand implements Callable<Integer> {
             names = "--faults",
             split = ",",
             paramLabel = "NAME",
-            description = "Only these, such as kill-majority,hand-off; without it all of them.")
+            description = "Faults to inject, for example kill-majority,migration (default: all).")
     private List<String> faults = List.of();
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/chaos",
-            description = "For data and logs (default: ${DEFAULT-VALUE}); kept only if something was violated.")
+            description = "Directory for data and logs, which are kept only on failure (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Option(
             names = "--shared-disk",
             description =
-                    "Mounts no file system for each node, though it could; faults of disks then hit only the journal.")
+                    "Do not mount a file system per node. Disk faults then affect only the journal.")
     private boolean isDiskShared;
 
     @Override
     public Integer call() throws IOException {
         if (groups < 0 || groups == 1) {
             throw new ParameterException(
-                    spec.commandLine(), "--groups: shards need at least 2 to move between, not " + groups);
+                    spec.commandLine(), "--groups must be at least 2 so that shards can migrate, but was " + groups);
         }
         try {
             ChaosRun.requireKnown(faults, defect);
@@ -96,7 +95,7 @@ final class ChaosCommand implements Callable<Integer> {
         int broken = 0;
         for (int run = 0; run < runs; run++) {
             Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
-            out.println("seed " + (first + run) + (defect == null ? "" : ", broken build " + defect));
+            out.println("seed " + (first + run) + (defect == null ? "" : ", injected defect " + defect));
             ChaosRun.Settings settings =
                     new ChaosRun.Settings(first + run, nodes, groups, duration, directory, disks, defect, faults);
             ChaosResult result = ChaosRun.run(settings, out);

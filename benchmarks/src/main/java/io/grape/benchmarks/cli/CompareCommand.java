@@ -10,31 +10,31 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench compare}: two runs of one benchmark, figure by figure. */
+/** {@code grape bench compare}: compares the results of two runs of a benchmark. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        description = "Two runs of one benchmark: the ratio of each figure, with the noise of the rounds.")
+        description = "Compares two runs of a benchmark, showing each result's ratio and the noise between rounds.")
 final class CompareCommand implements Callable<Integer> {
     private static final int REGRESSION = 1;
 
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Parameters(index = "0", paramLabel = "OLD.json", description = "The run before.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @Parameters(index = "0", paramLabel = "OLD.json", description = "Baseline result file.")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path before;
 
-    @Parameters(index = "1", paramLabel = "NEW.json", description = "The run after.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @Parameters(index = "1", paramLabel = "NEW.json", description = "Result file to compare with the baseline.")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path after;
 
     @Option(
             names = "--fail-over",
             paramLabel = "FACTOR",
             description =
-                    "Ends with exit code 1 if a figure is worse by more than this factor, such as 1.2, beyond the noise.")
+                    "Exit with code 1 if a result regresses by more than this factor (such as 1.2), allowing for noise.")
     @Nullable
     private Double failOver;
 
@@ -46,7 +46,7 @@ final class CompareCommand implements Callable<Integer> {
             return 0;
         }
         int regressions = comparison.regressions(failOver);
-        bench.writer().println(regressions + " figures are worse by more than " + failOver);
+        bench.writer().println(regressions + " results regressed by more than a factor of " + failOver);
         return regressions == 0 ? 0 : REGRESSION;
     }
 }

@@ -9,12 +9,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape bench embed}. */
+/** {@code grape bench embed}: generates the minilm-384 dataset. */
 @Command(
         name = "embed",
         mixinStandardHelpOptions = true,
-        description = "Makes the set minilm-384: embeds the glosses of WordNet; goes on where it was interrupted.")
-@SuppressWarnings("NullAway.Init") // picocli sets the fields
+        description = "Generates the minilm-384 dataset by embedding WordNet glosses. Resumes an interrupted run.")
+@SuppressWarnings("NullAway.Init") // injected by picocli
 final class EmbedCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -22,14 +22,14 @@ final class EmbedCommand implements Callable<Integer> {
     @Option(
             names = "--rows",
             defaultValue = "111000",
-            description = "Rows to have in the end (default: ${DEFAULT-VALUE}).")
+            description = "Total number of rows in the dataset (default: ${DEFAULT-VALUE}).")
     private int rows;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
-            description = "Where sets are kept (default: ${DEFAULT-VALUE}).")
+            description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
     private Path work;
 
     @Override

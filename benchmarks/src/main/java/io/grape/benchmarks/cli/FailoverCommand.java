@@ -9,48 +9,48 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench failover}: how soon a cluster is itself again. */
+/** {@code grape bench failover}: measures leader failover and follower catch-up times. */
 @Command(
         name = "failover",
         mixinStandardHelpOptions = true,
-        description = "How soon others lead and clients write after a leader is lost, and a node has what it missed.")
+        description = "Measures election time and write downtime after a leader failure, and follower catch-up time.")
 final class FailoverCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
     @Option(
             names = "--times",
             defaultValue = "30",
-            description = "Leaders killed, cut off and paused, each (default: ${DEFAULT-VALUE}).")
+            description = "Repetitions of each leader fault: kill, isolate and pause (default: ${DEFAULT-VALUE}).")
     private int times;
 
     @Option(
             names = "--groups",
             paramLabel = "N",
-            description = "Of the cluster that loses leaders (default: one for each node). From 32 on, idle ones rest.")
+            description = "Number of data groups for the failover test (default: one per node). " + "With 32 or more, idle groups hibernate.")
     private int groups;
 
     @Option(
             names = "--idle-seconds",
             defaultValue = "0",
-            description = "For which nothing is written before a leader is lost (default: ${DEFAULT-VALUE}).")
+            description = "Time without writes before each leader fault (default: ${DEFAULT-VALUE}).")
     private double idleSeconds;
 
     @Option(
             names = "--entries",
             defaultValue = "100000",
-            description = "That a node misses (default: ${DEFAULT-VALUE}).")
+            description = "Number of entries written while a node is down (default: ${DEFAULT-VALUE}).")
     private int entries;
 
-    @Option(names = "--partitions", defaultValue = "10", description = "Of two seconds (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--partitions", defaultValue = "10", description = "Number of two-second network partitions (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/failover",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

@@ -10,41 +10,40 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench scale-out}: three nodes become five and three again while they are used. */
+/** {@code grape bench scale-out}: scales a cluster from three nodes to five and back under load. */
 @Command(
         name = "scale-out",
         mixinStandardHelpOptions = true,
         description =
-                "Three node processes become five and three again, and one is killed in the middle of either: what"
-                        + " users see before, meanwhile and after, and how fast data moves.")
+                "Scales from three nodes to five and back, killing a node during each change." + " Measures client latency in each phase and the data transfer rate.")
 final class GrowthCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--points", defaultValue = "60000", description = "There before (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--points", defaultValue = "60000", description = "Number of points to preload (default: ${DEFAULT-VALUE}).")
     private int points;
 
-    @Option(names = "--searches", defaultValue = "100", description = "A second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--searches", defaultValue = "100", description = "Searches per second (default: ${DEFAULT-VALUE}).")
     private int searches;
 
-    @Option(names = "--writes", defaultValue = "100", description = "A second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--writes", defaultValue = "100", description = "Writes per second (default: ${DEFAULT-VALUE}).")
     private int writes;
 
     @Option(
             names = "--seconds",
             defaultValue = "20",
-            description = "Of each phase in which nothing changes (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each steady-state phase (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
-    @Option(names = "--shards", defaultValue = "1024", description = "Of the cluster (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--shards", defaultValue = "1024", description = "Number of shards (default: ${DEFAULT-VALUE}).")
     private int shards;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/scale-out",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

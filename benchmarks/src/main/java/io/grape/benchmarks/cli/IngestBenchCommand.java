@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench ingest}: a file into one node and into three. */
+/** {@code grape bench ingest}: measures file import throughput with one node and with three. */
 @Command(
         name = "ingest",
         mixinStandardHelpOptions = true,
@@ -18,29 +18,29 @@ import picocli.CommandLine.ParentCommand;
         footer = {"  grape bench ingest --quick", "  grape bench ingest --points 330000 --rounds 3"})
 final class IngestBenchCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--points", defaultValue = "330000", description = "In the file (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--points", defaultValue = "330000", description = "Number of points in the file (default: ${DEFAULT-VALUE}).")
     private int points;
 
-    @Option(names = "--dimension", defaultValue = "100", description = "Of a point (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dimension", defaultValue = "100", description = "Vector dimension (default: ${DEFAULT-VALUE}).")
     private int dimension;
 
-    @Option(names = "--rounds", defaultValue = "3", description = "Of each contender (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "3", description = "Number of rounds per system under test (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--in-flight",
             defaultValue = "16",
-            description = "Writes without an answer (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of unacknowledged writes (default: ${DEFAULT-VALUE}).")
     private int inFlight;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/ingest",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

@@ -8,51 +8,51 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench snapshot-install}: what a snapshot on its way to a follower costs those who write. */
+/** {@code grape bench snapshot-install}: measures the effect of a snapshot transfer on write latency. */
 @Command(
         name = "snapshot-install",
         mixinStandardHelpOptions = true,
         description = "Measures write latency and transfer rate while a follower installs a snapshot.")
 final class InstallCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
     @Option(
             names = "--size-mib",
             defaultValue = "128",
-            description = "Points that the follower misses (default: ${DEFAULT-VALUE}).")
+            description = "Amount of data that the follower misses (default: ${DEFAULT-VALUE}).")
     private int sizeMib;
 
     @Option(
             names = "--payload-bytes",
             defaultValue = "0",
-            description = "Of each of these points, besides 100 components (default: ${DEFAULT-VALUE}).")
+            description = "Payload size of each 100-dimensional point (default: ${DEFAULT-VALUE}).")
     private int payloadBytes;
 
-    @Option(names = "--restart", description = "Stop and start the follower's process instead of pausing it.")
+    @Option(names = "--restart", description = "Restart the follower instead of pausing it.")
     private boolean restart;
 
-    @Option(names = "--rate", defaultValue = "500", description = "Writes a second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "500", description = "Writes per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--seconds",
             defaultValue = "20",
-            description = "Of the rows before and after (default: ${DEFAULT-VALUE}).")
+            description = "Duration of the measurements before and after the transfer (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--send-mib-per-s",
             defaultValue = "64",
-            description = "Most that a leader sends of a snapshot (default: ${DEFAULT-VALUE}).")
+            description = "Rate limit for sending snapshots (default: ${DEFAULT-VALUE}).")
     private int sendMibPerSecond;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/snapshot-install",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

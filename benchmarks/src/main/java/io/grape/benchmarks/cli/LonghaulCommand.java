@@ -8,38 +8,38 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench memory}: allocation, collections and memory over minutes or hours. */
+/** {@code grape bench memory}: measures allocation, garbage collection and memory use over a long run. */
 @Command(
         name = "memory",
         mixinStandardHelpOptions = true,
-        description = "What nodes allocate, collect and hold while they do the same all the time, and when idle.")
+        description = "Measures allocation, garbage collection and memory use under steady load and when idle.")
 final class LonghaulCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--minutes", defaultValue = "10", description = "That are measured (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--minutes", defaultValue = "10", description = "Measurement duration (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
-    @Option(names = "--warm-up", defaultValue = "3", description = "Minutes before (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", defaultValue = "3", description = "Warm-up time in minutes (default: ${DEFAULT-VALUE}).")
     private double warmUpMinutes;
 
-    @Option(names = "--writes", defaultValue = "200", description = "A second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--writes", defaultValue = "200", description = "Writes per second (default: ${DEFAULT-VALUE}).")
     private int writes;
 
-    @Option(names = "--searches", defaultValue = "50", description = "A second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--searches", defaultValue = "50", description = "Searches per second (default: ${DEFAULT-VALUE}).")
     private int searches;
 
     @Option(
             names = "--points",
             defaultValue = "20000",
-            description = "That are written over and over (default: ${DEFAULT-VALUE}).")
+            description = "Number of points, which are overwritten repeatedly (default: ${DEFAULT-VALUE}).")
     private int points;
 
     @Option(
             names = "--profile",
             description =
-                    "Lets the JVMs record what allocates, to node-PID.jfr in the directory; that allocates itself.")
+                    "Record an allocation profile to node-PID.jfr in --dir. Profiling adds some allocation.")
     private boolean profile;
 
     @Option(
@@ -52,7 +52,7 @@ final class LonghaulCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/memory",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); data that is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

@@ -13,15 +13,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench replication}: the commit round trip and its throughput, beside peers. */
+/** {@code grape bench replication}: compares commit latency and throughput with other Raft implementations. */
 @Command(
         name = "replication",
         mixinStandardHelpOptions = true,
         description =
-                "Three processes and a client: commit round trip at fixed rates and throughput, beside peers in turns.")
+                "Compares commit latency and throughput on three nodes with other Raft implementations.")
 final class ReplicationCommand implements Callable<Integer> {
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
     @Option(
@@ -29,7 +29,7 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "1000,5000",
             paramLabel = "N",
-            description = "Entries a second, open loop (default: ${DEFAULT-VALUE}).")
+            description = "Open-loop rates in entries per second (default: ${DEFAULT-VALUE}).")
     private List<Integer> rates;
 
     @Option(
@@ -37,7 +37,7 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "1,64,256,1024",
             paramLabel = "N",
-            description = "Entries in flight, closed loop (default: ${DEFAULT-VALUE}).")
+            description = "Closed-loop window sizes, in entries in flight (default: ${DEFAULT-VALUE}).")
     private List<Integer> windows;
 
     @Option(
@@ -45,8 +45,7 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "50,80",
             paramLabel = "PERCENT",
-            description = "Rates of each contender's own, open loop: so much of the most that it took with any window"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Open-loop rates as percentages of each system's peak closed-loop throughput" + " (default: ${DEFAULT-VALUE}).")
     private List<Integer> shares;
 
     @Option(
@@ -54,7 +53,7 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "64,512,1024,3072",
             paramLabel = "BYTES",
-            description = "Of an entry (default: ${DEFAULT-VALUE}).")
+            description = "Entry sizes (default: ${DEFAULT-VALUE}).")
     private List<Integer> sizes;
 
     @Option(
@@ -62,7 +61,7 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "force,none",
             paramLabel = "NAME",
-            description = "force: a majority of disks; none: page cache (default: ${DEFAULT-VALUE}).")
+            description = "Sync policies: force (fsync on a majority) or none (page cache only) (default: ${DEFAULT-VALUE}).")
     private List<String> policies;
 
     @Option(
@@ -70,23 +69,22 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = ReplicationBenchmark.PEERS,
             paramLabel = "NAME",
-            description = "Beside ours (default: ${DEFAULT-VALUE}).")
+            description = "Systems to compare with Grape (default: ${DEFAULT-VALUE}).")
     private List<String> peers;
 
-    @Option(names = "--no-peers", description = "Ours alone.")
+    @Option(names = "--no-peers", description = "Benchmark Grape only.")
     private boolean alone;
 
     @Option(
             names = "--groups",
             defaultValue = "1",
-            description = "Of ours: 1 is one log, as the peers have; 0 is one for each node, as it is by default"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Number of Grape data groups: 1 matches the other systems' single log; 0 means one per node" + " (default: ${DEFAULT-VALUE}).")
     private int groups;
 
-    @Option(names = "--rounds", defaultValue = "4", description = "Of each contender (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "4", description = "Number of rounds per system under test (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "5", description = "Of each cell (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "5", description = "Duration of each measurement (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
@@ -99,21 +97,21 @@ final class ReplicationCommand implements Callable<Integer> {
     @Option(
             names = "--idle",
             defaultValue = "backoff",
-            description = "How threads wait: backoff, yield or busy-spin (default: ${DEFAULT-VALUE}).")
+            description = "Idle strategy: backoff, yield or busy-spin (default: ${DEFAULT-VALUE}).")
     private String idle;
 
     @Option(
             names = "--mtu",
             paramLabel = "BYTES",
             description =
-                    "Of the longest datagram of ours and of Aeron Cluster; 1408 is as between machines (default: ${DEFAULT-VALUE}, as ours on loopback).")
+                    "Maximum datagram size for Grape and Aeron Cluster; use 1408 to model a real network" + " (default: ${DEFAULT-VALUE}, Grape's loopback MTU).")
     private int mtuLength = Channels.LOOPBACK_MTU_LENGTH;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/replication",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

@@ -8,13 +8,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench soak}: mixed load for a while; exits with 1 if something grows or an error was not asked for. */
+/** {@code grape bench soak}: checks for resource leaks under sustained mixed load. */
 @Command(
         name = "soak",
         mixinStandardHelpOptions = true,
         description = {
-            "Mixed load on three node processes, and whether heap, memory outside of it, threads, files and sessions stay as they are.",
-            "Exits with 1 if something grows by the rule that is printed first, or if there was an error that was not asked for."
+            "Runs mixed load on three nodes and checks for leaks of memory, threads, files and sessions.",
+            "Exits with code 1 if resource growth exceeds the printed threshold or an unexpected error occurs."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  grape bench soak --minutes 2", "  grape bench soak --minutes 20 --svg docs/images"})
@@ -24,29 +24,29 @@ final class SoakCommand implements Callable<Integer> {
     private static final int SAMPLES_A_MINUTE = 8;
 
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--minutes", defaultValue = "20", description = "Of load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--minutes", defaultValue = "20", description = "Duration of the load (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(
             names = "--points",
             defaultValue = "20000",
-            description = "Written again and again (default: ${DEFAULT-VALUE}).")
+            description = "Number of points, which are overwritten repeatedly (default: ${DEFAULT-VALUE}).")
     private int points;
 
     @Option(
             names = "--rate",
             defaultValue = "100",
-            description = "Writes a second, and reads a second (default: ${DEFAULT-VALUE}).")
+            description = "Operations per second, for writes and reads separately (default: ${DEFAULT-VALUE}).")
     private int perSecond;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/soak",
-            description = "For data and logs (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data and logs (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override
@@ -60,9 +60,9 @@ final class SoakCommand implements Callable<Integer> {
                         perSecond);
         Soak.Result result = Soak.run(directory, settings, bench.writer());
         bench.finish(result.report(), "soak");
-        bench.writer().println(result.isFlat() ? "flat" : "NOT FLAT: see the rows with a 0");
+        bench.writer().println(result.isFlat() ? "Resource usage is stable" : "RESOURCE GROWTH: see the rows where 'flat' is 0");
         bench.writer()
-                .println(result.hasErrors() ? "ERRORS that were not asked for" : "no error that was not asked for");
+                .println(result.hasErrors() ? "UNEXPECTED ERRORS occurred" : "No unexpected errors");
         return result.isFlat() && !result.hasErrors() ? 0 : 1;
     }
 }

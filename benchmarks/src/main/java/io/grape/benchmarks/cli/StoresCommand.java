@@ -15,15 +15,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench stores}: Grape beside servers that people run. */
+/** {@code grape bench stores}: compares Grape with other database servers. */
 @Command(
         name = "stores",
         mixinStandardHelpOptions = true,
         description = {
-            "Ingestion, search, and searches while points are written: Grape on one node and on three, PostgreSQL with pgvector, and Redis.",
-            "The others are looked for on the PATH, and left out if they are not there."
+            "Compares ingestion, search, and search under write load for Grape (one and three nodes)," + " PostgreSQL with pgvector, and Redis.",
+            "PostgreSQL and Redis are skipped if they are not on the PATH."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields
+@SuppressWarnings("NullAway.Init") // injected by picocli
 final class StoresCommand implements Callable<Integer> {
     private static final int QUICK_ROWS = 2_000;
 
@@ -34,42 +34,42 @@ final class StoresCommand implements Callable<Integer> {
             names = "--set",
             defaultValue = "glove-100",
             description =
-                    "glove-100, minilm-384, mnist-784, or random-DIMENSION, which needs no data (default: ${DEFAULT-VALUE}).")
+                    "Dataset: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data" + " (default: ${DEFAULT-VALUE}).")
     private String set;
 
     @Option(names = "--rows", defaultValue = "50000", description = "Points to store (default: ${DEFAULT-VALUE}).")
     private int rows;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "Of each load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "15", description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--recall",
             defaultValue = "0.95",
-            description = "That the others are given width for (default: ${DEFAULT-VALUE}).")
+            description = "Target recall used to tune the other systems' ef (default: ${DEFAULT-VALUE}).")
     private double recall;
 
-    @Option(names = "--postgres", paramLabel = "DIR", description = "Where postgres and initdb are.")
+    @Option(names = "--postgres", paramLabel = "DIR", description = "Directory that contains postgres and initdb.")
     private @Nullable Path postgres;
 
-    @Option(names = "--redis", paramLabel = "DIR", description = "Where redis-server is, 8.0 or newer.")
+    @Option(names = "--redis", paramLabel = "DIR", description = "Directory that contains redis-server 8.0 or later.")
     private @Nullable Path redis;
 
-    @Option(names = "--no-peers", description = "Grape alone.")
+    @Option(names = "--no-peers", description = "Benchmark Grape only.")
     private boolean alone;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
-            description = "Where prepared sets are kept (default: ${DEFAULT-VALUE}).")
+            description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
     private Path work;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/stores",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override
@@ -98,7 +98,7 @@ final class StoresCommand implements Callable<Integer> {
                 .filter(each -> Files.isExecutable(each.resolve(program)))
                 .findFirst()
                 .orElseGet(() -> {
-                    bench.writer().println(program + " is not on the PATH; it is left out");
+                    bench.writer().println("Skipping " + program + ": not found on the PATH");
                     return null;
                 });
     }

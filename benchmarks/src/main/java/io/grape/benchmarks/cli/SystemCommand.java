@@ -12,16 +12,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code grape bench system}: ingestion and search on a whole cluster. */
+/** {@code grape bench system}: measures end-to-end ingestion and search on a cluster. */
 @Command(
         name = "system",
         mixinStandardHelpOptions = true,
-        description = "Ingestion and search through three replicas, beside Lucene in one process.")
+        description = "Compares ingestion and search on a three-replica cluster with single-process Lucene.")
 final class SystemCommand implements Callable<Integer> {
     private static final int QUICK_ROWS = 3_000;
 
     @ParentCommand
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
     @Option(
@@ -29,7 +29,7 @@ final class SystemCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "glove-100",
             description =
-                    "glove-100, minilm-384, mnist-784, or random-DIMENSION, which needs no data (default: ${DEFAULT-VALUE}).")
+                    "Datasets: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data" + " (default: ${DEFAULT-VALUE}).")
     private List<String> sets;
 
     @Option(names = "--rows", defaultValue = "330000", description = "Points to store (default: ${DEFAULT-VALUE}).")
@@ -47,24 +47,24 @@ final class SystemCommand implements Callable<Integer> {
             description = "Searches at once, closed loop (default: ${DEFAULT-VALUE}).")
     private int inFlight;
 
-    @Option(names = "--no-peers", description = "Without Lucene.")
+    @Option(names = "--no-peers", description = "Skip Lucene.")
     private boolean alone;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Where bin/fetch-data has left its files.")
+    @Option(names = "--data", paramLabel = "DIR", description = "Directory with the files downloaded by bin/fetch-data.")
     private @Nullable Path data;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
-            description = "Where prepared sets are kept (default: ${DEFAULT-VALUE}).")
+            description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
     private Path work;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "target/bench/system",
-            description = "On the disk to measure (default: ${DEFAULT-VALUE}); what is made there is removed.")
+            description = "Directory for temporary data, on the disk under test (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override

@@ -17,12 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** {@code grape bench vectors}. */
+/** {@code grape bench vectors}: compares the vector index with other libraries. */
 @Command(
         name = "vectors",
         mixinStandardHelpOptions = true,
-        description = "Our index beside Lucene, JVector, hnswlib and usearch at equal recall.")
-@SuppressWarnings("NullAway.Init") // picocli sets the fields
+        description = "Compares Grape's index with Lucene, JVector, hnswlib and usearch at equal recall.")
+@SuppressWarnings("NullAway.Init") // injected by picocli
 final class VectorsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -34,30 +34,30 @@ final class VectorsCommand implements Callable<Integer> {
             names = "--set",
             split = ",",
             defaultValue = "glove-100",
-            description = "glove-100, glove-100-dot, minilm-384, mnist-784 (default: ${DEFAULT-VALUE}).")
+            description = "Datasets: glove-100, glove-100-dot, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
     private List<String> sets;
 
-    @Option(names = "--rows", defaultValue = "2147483647", description = "Most rows of each set (default: all).")
+    @Option(names = "--rows", defaultValue = "2147483647", description = "Maximum number of rows per dataset (default: all).")
     private int rows;
 
     @Option(
             names = "--peers",
             split = ",",
             defaultValue = "lucene,jvector,hnswlib,usearch",
-            description = "To run beside ours (default: ${DEFAULT-VALUE}); those that are not there are passed over.")
+            description = "Libraries to compare with Grape; unavailable ones are skipped (default: ${DEFAULT-VALUE}).")
     private List<String> peers;
 
     @Option(
             names = "--phase",
             defaultValue = "ALL",
-            description = "BUILD: every index, again. SEARCH: what is built. ALL: build what is not, then search.")
+            description = "BUILD rebuilds every index; SEARCH uses existing indexes; " + "ALL builds missing indexes and then searches.")
     private Phase phase;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
-            description = "Where sets and indexes are kept (default: ${DEFAULT-VALUE}).")
+            description = "Directory for datasets and indexes (default: ${DEFAULT-VALUE}).")
     private Path work;
 
     @Override

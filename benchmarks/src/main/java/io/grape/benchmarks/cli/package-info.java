@@ -1,4 +1,4 @@
-/** The commands that the benchmarks add to the program. */
+/** The {@code grape bench} and {@code grape chaos} commands. */
 @NullMarked
 package io.grape.benchmarks.cli;
 

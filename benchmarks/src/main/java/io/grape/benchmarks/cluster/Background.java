@@ -3,23 +3,23 @@ package io.grape.benchmarks.cluster;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A thread that works until it is closed; what it died of is thrown to whoever looks. */
+/** Runs work on a background thread until closed. Failures are rethrown by {@link #check} and {@link #close}. */
 public final class Background implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean ended;
 
-    /** Told to the work, which ends soon after. */
+    /** Signals that the work should return promptly. */
     @FunctionalInterface
     public interface Ended {
-        /** Returns whether it was told. */
+        /** Returns whether a stop was requested. */
         boolean isEnded();
     }
 
-    /** What goes on in the background. */
+    /** The work to run on the background thread. */
     @FunctionalInterface
     public interface Work {
-        /** Does it, until it has ended. */
+        /** Runs until a stop is requested. */
         void run(Ended ended);
     }
 
@@ -30,7 +30,7 @@ public final class Background implements AutoCloseable {
                 .unstarted(() -> work.run(() -> ended));
     }
 
-    /** Begins with it, on a thread of this name. */
+    /** Starts the work on a new thread with the given name. */
     public static Background run(String name, Work work) {
         Background background = new Background(name, work);
         background.thread.start();

@@ -27,12 +27,15 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Node processes on loopback for a benchmark, with the heap and the collector of {@code ./grape}. One thread. */
+/**
+ * A cluster of node processes on loopback, for benchmarks. By default, nodes use the same heap and garbage collector
+ * as {@code ./grape}. Not thread-safe.
+ */
 public final class BenchCluster implements AutoCloseable {
-    /** As {@code ./grape} sets them. */
+    /** The heap and garbage collector options that {@code ./grape} uses. */
     public static final List<String> DEFAULT_HEAP = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
 
-    /** How long a busy machine may take for what takes seconds. */
+    /** Timeout for operations that normally take seconds, with a margin for busy machines. */
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final long LINKED_AFTER_NS = Duration.ofSeconds(1).toNanos();
@@ -42,49 +45,49 @@ public final class BenchCluster implements AutoCloseable {
     private final LocalCluster cluster;
 
     /**
-     * What cluster is wanted.
+     * Cluster configuration.
      *
-     * @param nodes   processes
-     * @param groups  that hold points, or 0 for one a member
-     * @param replicas of each group, or 0 for one on each node
-     * @param shards  of the cluster, or 0 for as many as usual
-     * @param policy  force, async or none
-     * @param options of each JVM, the heap among them
-     * @param yaml    more of the configuration, whole sections
+     * @param nodes number of node processes
+     * @param groups number of data groups, or 0 for one per node
+     * @param replicas replication factor, or 0 to replicate to every node
+     * @param shards number of shards, or 0 for the default
+     * @param policy sync policy: force, async or none
+     * @param options JVM options, including the heap size
+     * @param yaml complete YAML sections to append to each node's configuration
      */
     public record Wanted(
             int nodes, int groups, int replicas, int shards, String policy, List<String> options, String yaml) {
-        /** Three nodes, policy force, everything else as it is by default. */
+        /** Three nodes with sync policy {@code force} and otherwise default settings. */
         public static final Wanted THREE = new Wanted(3, 0, 0, 0, "force", DEFAULT_HEAP, "");
 
-        /** Copies the list. */
+        /** Makes an immutable copy of the list. */
         public Wanted {
             options = List.copyOf(options);
         }
 
-        /** The same with more configuration. */
+        /** Returns a copy with the given YAML sections. */
         public Wanted withYaml(String sections) {
             return new Wanted(nodes, groups, replicas, shards, policy, options, sections);
         }
 
-        /** The same with so many groups. */
+        /** Returns a copy with the given number of groups. */
         public Wanted withGroups(int count) {
             return new Wanted(nodes, count, replicas, shards, policy, options, yaml);
         }
 
-        /** The same with so many shards. */
+        /** Returns a copy with the given number of shards. */
         public Wanted withShards(int count) {
             return new Wanted(nodes, groups, replicas, count, policy, options, yaml);
         }
 
-        /** The same with other options of the JVMs, after those there are. */
+        /** Returns a copy with the given JVM options appended. */
         public Wanted withOptions(List<String> more) {
             List<String> all = new ArrayList<>(options);
             all.addAll(more);
             return new Wanted(nodes, groups, replicas, shards, policy, all, yaml);
         }
 
-        /** The same with so many replicas of each group, whatever the number of nodes. */
+        /** Returns a copy with the given replication factor. */
         public Wanted withReplicas(int count) {
             return new Wanted(nodes, groups, count, shards, policy, options, yaml);
         }
@@ -95,9 +98,9 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the processes on an empty directory; they may still be electing when this returns.
+     * Clears the directory and starts the nodes. Does not wait for leader election.
      *
-     * @throws IOException if they cannot be started
+     * @throws IOException if a node cannot be started
      */
     public static BenchCluster start(Path directory, Wanted wanted) throws IOException {
         LocalCluster cluster = create(directory, wanted);
@@ -123,7 +126,7 @@ public final class BenchCluster implements AutoCloseable {
         return home.resolve("node-" + node).resolve("node.yaml");
     }
 
-    /** Returns the processes. */
+    /** Returns the node processes. */
     public LocalCluster processes() {
         return cluster;
     }
@@ -133,17 +136,17 @@ public final class BenchCluster implements AutoCloseable {
         return cluster.size();
     }
 
-    /** Connects a client that is patient, once a node answers. */
+    /** Connects a client with a one-minute request timeout. Blocks until a node responds. */
     public GrapeClient connect() {
         return connect(Duration.ofMinutes(1));
     }
 
-    /** Connects a client, once a node answers; its requests are tried for so long. */
+    /** Connects a client with the given request timeout. Blocks until a node responds. */
     public GrapeClient connect(Duration requestTimeout) {
         return ClusterWatch.connect(cluster, PATIENCE, requestTimeout);
     }
 
-    /** Connects a client that may have as many requests in flight as there can be. */
+    /** Connects a client that allows the maximum number of in-flight requests. */
     public GrapeClient connectBusy(Duration requestTimeout) {
         connect(requestTimeout).close();
         return GrapeClient.connect(ClientConfig.builder()
@@ -154,7 +157,7 @@ public final class BenchCluster implements AutoCloseable {
                 .build());
     }
 
-    /** Makes a collection; the groups may still be electing. */
+    /** Creates a collection, retrying while the groups elect their leaders. */
     public CollectionInfo collection(GrapeClient client, String name, int dimension, Metric metric) {
         long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -169,7 +172,7 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Writes the points 0 to {@code ids}, each until it is taken: afterwards every group leads, and has its store. */
+    /** Writes {@code ids} placeholder points, to ensure that every group has a leader and has created its store. */
     public void awaitWritable(GrapeClient client, CollectionInfo collection, int ids) {
         float[] vector = new float[collection.dimension()];
         Arrays.fill(vector, 1);
@@ -179,7 +182,7 @@ public final class BenchCluster implements AutoCloseable {
         });
         }
 
-        /** Upserts the points 0 to {@code ids - 1} in batches, and throws if any is rejected. */
+        /** Upserts {@code ids} points with consecutive ids from 0, in batches. Throws if any is rejected. */
         public static void load(GrapeClient client, CollectionInfo collection, int ids, IntFunction<float[]> vectors) {
         FirstRefusal refusal = new FirstRefusal();
         try (BatchIngestor ingestor = new BatchIngestor(client, collection, 128, 32, refusal)) {
@@ -190,12 +193,12 @@ public final class BenchCluster implements AutoCloseable {
             if (ingestor.failed() > 0) {
                 throw new GrapeException(
                         ErrorCode.TIMED_OUT,
-                        ingestor.failed() + " of " + ids + " points were not taken: " + refusal.error);
+                        "failed to write " + ingestor.failed() + " of " + ids + " points: " + refusal.error);
             }
         }
     }
 
-    /** Remembers the first refusal; those who count ask the ingestor itself. */
+    /** Records the first error. The ingestor itself counts the failures. */
     private static final class FirstRefusal implements BatchIngestor.Listener {
         private volatile @Nullable GrapeException error;
 
@@ -230,18 +233,18 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every point of every node is in a graph: to build them takes all processors. A follower may not have applied the last
-     * points yet, so they are complete when none has waited for a second.
+     * Waits until all nodes have indexed all points, because indexing competes for every CPU. Followers may still be
+     * applying writes, so the backlog must stay empty for one second.
      *
-     * @return since when they are, by {@link System#nanoTime}
+     * @return the {@link System#nanoTime} at which a backlog was last observed
      */
     public long awaitLinked(Duration patience) {
         long[] busyNs = {System.nanoTime()};
-        Await.until("the graphs to be complete", patience, () -> {
-            // To ask takes processors from those who link, and how long they need is a figure.
+        Await.until("indexing to finish", patience, () -> {
+            // Poll infrequently: scraping takes CPU from indexing, which is being timed.
             LockSupport.parkNanos(LINKED_AFTER_NS / 4);
             try {
-                if (sum(scrape(), "grape_index_tail_points") > 0) {
+                if (sum(scrape(), "grape_unindexed_points") > 0) {
                     busyNs[0] = System.nanoTime();
                 }
                 return System.nanoTime() - busyNs[0] >= LINKED_AFTER_NS;
@@ -252,7 +255,7 @@ public final class BenchCluster implements AutoCloseable {
         return busyNs[0];
     }
 
-    /** Returns what the system counts of all processes together. */
+    /** Returns the total CPU time and resident memory of all nodes. */
     public ProcStat usage() throws IOException {
         double cpuSeconds = 0;
         long residentBytes = 0;
@@ -264,12 +267,12 @@ public final class BenchCluster implements AutoCloseable {
         return new ProcStat(cpuSeconds, residentBytes);
     }
 
-    /** Asks a node for its metrics. */
+    /** Fetches the metrics of one node. */
     public Scrape scrape(int node) throws IOException {
         return Scrape.of(cluster.endpoint(node));
     }
 
-    /** Asks every node for its metrics. */
+    /** Fetches the metrics of every node. */
     public List<Scrape> scrape() throws IOException {
         List<Scrape> scrapes = new ArrayList<>();
         for (String endpoint : cluster.endpoints()) {
@@ -283,7 +286,7 @@ public final class BenchCluster implements AutoCloseable {
         return scrapes.stream().mapToDouble(scrape -> scrape.sum(metric)).sum();
     }
 
-    /** Sends a signal: STOP, CONT. */
+    /** Sends a signal, such as STOP or CONT, to a node. */
     public void signal(int node, String name) throws IOException {
         Program.run("kill", "-" + name, Long.toString(cluster.pid(node)));
     }

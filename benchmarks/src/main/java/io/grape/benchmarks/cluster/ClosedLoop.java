@@ -10,8 +10,10 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
 /**
- * Keeps so many requests in flight: what a system can do at most, never how long its users wait. One thread sends; outcomes come on the
- * client's.
+ * A closed-loop load generator that keeps a fixed number of requests in flight. Use it to measure peak throughput;
+ * its latencies suffer from coordinated omission.
+ *
+ * <p>Requests are sent on the calling thread and complete on the client's thread.
  */
 public final class ClosedLoop {
     private static final long HIGHEST_NS = TimeUnit.MINUTES.toNanos(2);
@@ -22,15 +24,15 @@ public final class ClosedLoop {
     private long sent;
 
     /**
-     * @param window  requests in flight
-     * @param request sends the n-th one, without waiting
+     * @param window number of requests to keep in flight
+     * @param request sends the request with the given sequence number asynchronously
      */
     public ClosedLoop(int window, LongFunction<CompletableFuture<?>> request) {
         this.window = window;
         this.request = request;
     }
 
-    /** Sends for so long, then waits for what is in flight. */
+    /** Sends requests for the given duration, then waits for the outstanding responses. */
     public OpenLoop.Outcome run(double seconds) {
         Histogram latencyNs = new SynchronizedHistogram(HIGHEST_NS, 3);
         AtomicLong failed = new AtomicLong();
@@ -56,7 +58,7 @@ public final class ClosedLoop {
             }
             if (!free.tryAcquire(window, DRAIN_SECONDS, TimeUnit.SECONDS)) {
                 failed.addAndGet(window - free.availablePermits());
-                failure = "some were never answered";
+                failure = "timed out waiting for outstanding responses";
             }
         } catch (InterruptedException wakeUp) {
             Thread.currentThread().interrupt();

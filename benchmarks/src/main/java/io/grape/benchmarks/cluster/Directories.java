@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Directories that a benchmark makes and removes. */
+/** Creates and deletes the working directories of benchmarks. */
 public final class Directories {
     private Directories() {}
 
-    /** Removes a directory with everything in it, if it is there. */
+    /** Deletes a directory and its contents, if it exists. */
     public static void remove(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
@@ -22,7 +22,7 @@ public final class Directories {
         }
     }
 
-    /** Returns an empty directory, made new. */
+    /** Creates an empty directory, deleting any existing one first. */
     public static Path fresh(Path directory) throws IOException {
         remove(directory);
         return Files.createDirectories(directory);

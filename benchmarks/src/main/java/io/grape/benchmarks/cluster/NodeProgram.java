@@ -6,26 +6,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** How nodes are started that are measured: as operators start them, by {@code ./grape}. */
+/** Builds the command that starts a benchmark node through the {@code ./grape} launcher, as in production. */
 public final class NodeProgram {
     private NodeProgram() {}
 
     /**
-     * Returns the command up to the arguments. Without the launcher, as in a test, it is a JVM like this one.
+     * Returns the command without program arguments. Falls back to plain {@code java} if the launcher is unavailable,
+     * as in tests.
      *
-     * @param options of the JVM, in place of those of the launcher for heap and collector
+     * @param options JVM options that replace the launcher's heap and garbage collector options
      */
     public static List<String> of(List<String> options) {
         return of(GrapeCli.class, options);
     }
 
-    /** The same for a main class of this module that needs no other library than a node does, and changes no class. */
+    /**
+     * Returns the command for another main class of this module. That class may use only the node's libraries and
+     * must not transform classes.
+     */
     public static List<String> of(Class<?> main, List<String> options) {
         String home = System.getProperty("grape.home");
         Path launcher = Path.of(home == null ? "." : home, "grape").toAbsolutePath();
         return home == null || !Files.isExecutable(launcher)
                 ? JavaCommand.of(main.getName(), options)
-                // Each replaces itself by the next: the process that is started becomes the node.
+                // env and the launcher both exec, so the node keeps the pid of the started process.
                 : List.of(
                         "/usr/bin/env",
                         "GRAPE_BUILD=off",

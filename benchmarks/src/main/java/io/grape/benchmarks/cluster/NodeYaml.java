@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What benchmarks change in the configuration of a node that has not started yet. */
+/** Edits a node's configuration file before the node starts. */
 public final class NodeYaml {
     private NodeYaml() {}
 
     /**
-     * Adds a key to the section {@code cluster}, which the file has already.
+     * Adds a key to the file's existing {@code cluster} section.
      *
-     * @param value 0 leaves the default
+     * @param value value to set, or 0 to keep the default
      * @throws IOException if the file cannot be written
      */
     public static void setOfCluster(Path file, String key, int value) throws IOException {
@@ -22,10 +22,10 @@ public final class NodeYaml {
     }
 
     /**
-     * Returns the section {@code limits}, to which more keys may be appended. A collection takes room in each group, and each group keeps room for what may
-     * be in flight to it.
+     * Returns a {@code limits} section scaled to the number of groups, because each group reserves memory for every
+     * collection and for in-flight writes. Callers may append more keys.
      *
-     * @param groups that hold points; 0 is one for each node, for which these are the defaults
+     * @param groups number of data groups, or 0 (one per node) for the default limits
      */
     public static String limitsFor(int groups) {
         return "limits:\n  budget-mib: " + Math.max(8192, groups * 16) + "\n  in-flight-mib: "

@@ -13,8 +13,10 @@ import org.HdrHistogram.SynchronizedHistogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that arrive on a schedule, whatever became of the ones before: the latency of each counts from its intended time, so that a
- * stall is charged to every request that it delays. One thread sends; outcomes come on the client's.
+ * An open-loop load generator that sends requests at a fixed rate, regardless of outstanding responses. Latency is
+ * measured from each request's scheduled time to avoid coordinated omission.
+ *
+ * <p>Requests are sent on the calling thread and complete on the client's thread.
  */
 public final class OpenLoop {
     private static final long HIGHEST_NS = TimeUnit.MINUTES.toNanos(2);
@@ -25,14 +27,14 @@ public final class OpenLoop {
     private long sent;
 
     /**
-     * What came of a stretch of time.
+     * The results of one measurement interval.
      *
-     * @param latencyNs of each answered request, from its intended time
-     * @param failed    requests that were refused or not answered, or came due and could not even be sent
-     * @param seconds   how long it was
-     * @param untilAnswered seconds from its beginning to the last answer
-     * @param failure   what the first of the failed ones was told, empty if there is none
-     * @param stolenPercent of the processors' time meanwhile, which the host kept
+     * @param latencyNs latencies of successful requests, measured from their scheduled times
+     * @param failed number of requests that were rejected, timed out, or were scheduled but never sent
+     * @param seconds length of the interval
+     * @param untilAnswered time from the start of the interval to the last response
+     * @param failure first error message, or empty if there was none
+     * @param stolenPercent CPU steal time during the interval, in percent
      */
     public record Outcome(
             Histogram latencyNs,
@@ -41,15 +43,15 @@ public final class OpenLoop {
             double untilAnswered,
             String failure,
             double stolenPercent) {
-        /** Returns a percentile in milliseconds. */
+        /** Returns a latency percentile in milliseconds. */
         public double millis(double percentile) {
             return latencyNs.getValueAtPercentile(percentile) / 1e6;
         }
 
-        /** Of no time. */
+        /** The results of a zero-length interval. */
         public static final Outcome NONE = new Outcome(new Histogram(HIGHEST_NS, 3), 0, 0, 0, "", 0);
 
-        /** Returns what came of this stretch and the next. */
+        /** Returns the combined results of this interval and {@code next}. */
         public Outcome plus(Outcome next) {
             Histogram both = latencyNs.copy();
             both.add(next.latencyNs);
@@ -62,22 +64,22 @@ public final class OpenLoop {
                     (stolenPercent * seconds + next.stolenPercent * next.seconds) / (seconds + next.seconds));
         }
 
-        /** Returns answers a second. */
+        /** Returns the number of successful responses per second. */
         public double perSecond() {
             return latencyNs.getTotalCount() / untilAnswered;
         }
     }
 
     /**
-     * @param perSecond requests that arrive in a second
-     * @param request   sends the n-th one, without waiting
+     * @param perSecond target request rate
+     * @param request sends the request with the given sequence number asynchronously
      */
     public OpenLoop(int perSecond, LongFunction<CompletableFuture<?>> request) {
         this.perSecond = perSecond;
         this.request = request;
     }
 
-    /** Sends one; what is refused at once, such as by a client without a free place, is refused like any other. */
+    /** Sends a request. A synchronous failure, such as a full client queue, is returned as a failed future. */
     static CompletableFuture<?> send(LongFunction<CompletableFuture<?>> request, long number) {
         try {
             return request.apply(number);
@@ -86,13 +88,13 @@ public final class OpenLoop {
         }
     }
 
-    /** Sends for so long, then waits for what is in flight. */
+    /** Sends requests for the given duration, then waits for the outstanding responses. */
     public Outcome run(double seconds) {
         long endNs = System.nanoTime() + (long) (seconds * 1e9);
         return until(() -> System.nanoTime() - endNs >= 0);
     }
 
-    /** Sends until told otherwise, then waits for what is in flight. */
+    /** Sends requests until {@code ended} returns true, then waits for the outstanding responses. */
     public Outcome until(BooleanSupplier ended) {
         Histogram latencyNs = new SynchronizedHistogram(HIGHEST_NS, 3);
         AtomicLong failed = new AtomicLong();
@@ -103,8 +105,8 @@ public final class OpenLoop {
         long beginNs = System.nanoTime();
         long endNs = Long.MAX_VALUE;
         long here = 0;
-        // Who sends may have to wait itself, for a place in the client. What came due until the end is sent all the
-        // same, or those that wait longest would be the ones that nobody counts.
+        // The sender can block on a client request slot. Requests scheduled before the end are still sent; otherwise
+        // the highest latencies would go unrecorded.
         for (long dueNs = 0; dueNs < endNs; dueNs = here * intervalNs) {
             long sinceNs = System.nanoTime() - beginNs;
             if (endNs == Long.MAX_VALUE && ended.getAsBoolean()) {

@@ -5,24 +5,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the system has counted of a process.
+ * Resource usage of a process, read from {@code /proc}.
  *
- * @param cpuSeconds    processor time, in the kernel and outside of it; the system counts in hundredths
- * @param residentBytes memory that it occupies: heap, off-heap and mapped files
+ * @param cpuSeconds user plus system CPU time, with a resolution of 10 ms
+ * @param residentBytes resident set size, including heap, off-heap memory and mapped files
  */
 public record ProcStat(double cpuSeconds, long residentBytes) {
-    /** Of a second: USER_HZ, which is 100 on every Linux that runs Java. */
+    /** USER_HZ, which is 100 on all Linux platforms that Java supports. */
     private static final double TICKS = 100;
 
-    /** Fields behind the name of the program, which may hold blanks and stands in brackets; see proc(5). */
+    /** Field index counted from after the parenthesized command name, which may contain spaces; see proc(5). */
     private static final int USER_TICKS = 11;
 
     private static final int KERNEL_TICKS = 12;
 
     /**
-     * Reads it.
+     * Reads the current usage of a process.
      *
-     * @throws IOException if there is no such process, or no /proc
+     * @throws IOException if the process or {@code /proc} does not exist
      */
     public static ProcStat of(long processId) throws IOException {
         Path home = Path.of("/proc", Long.toString(processId));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** One reading of a node's metrics, in Prometheus' text format. Immutable. */
+/** A snapshot of a node's metrics, parsed from the Prometheus text format. Immutable. */
 public final class Scrape {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -20,16 +20,16 @@ public final class Scrape {
     }
 
     /**
-     * Asks a node.
+     * Fetches a node's metrics.
      *
-     * @param endpoint of the node, host:port; its HTTP server has the same number
-     * @throws IOException if it does not answer
+     * @param endpoint the node's host:port; its HTTP server uses the same port number
+     * @throws IOException if the request fails
      */
     public static Scrape of(String endpoint) throws IOException {
         return parse(page(endpoint, "/metrics"));
     }
 
-    /** As {@link #of}, for the text of any page. */
+    /** Fetches a page from a node's HTTP server. */
     public static String page(String endpoint, String path) throws IOException {
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + endpoint + path))
@@ -38,7 +38,7 @@ public final class Scrape {
             return client.send(request, BodyHandlers.ofString()).body();
         } catch (InterruptedException wakeUp) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + endpoint + " was asked", wakeUp);
+            throw new IOException("interrupted while fetching " + path + " from " + endpoint, wakeUp);
         }
     }
 
@@ -56,7 +56,7 @@ public final class Scrape {
         return sum(metric, "");
     }
 
-    /** Returns the sum of the series of a metric whose labels hold a text, such as {@code area="heap"}. */
+    /** Returns the sum of a metric's series whose labels contain the given text, such as {@code area="heap"}. */
     public double sum(String metric, String label) {
         return series.entrySet().stream()
                 .filter(entry -> entry.getKey().equals(metric) || entry.getKey().startsWith(metric + "{"))

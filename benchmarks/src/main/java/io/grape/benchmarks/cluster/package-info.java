@@ -1,8 +1,8 @@
 /**
- * Node processes that are measured from outside: their configuration, their processor time as the system counts it, their own
- * counters, and requests that arrive on a schedule.
+ * Shared support for cluster benchmarks: node processes, load generators, and resource usage and metrics readers.
  *
- * <p>{@code BenchCluster} starts and hurts the processes, on one thread; {@code OpenLoop} sends. Knows no benchmark.
+ * <p>{@code BenchCluster} manages the processes from a single thread. {@code OpenLoop} and {@code ClosedLoop}
+ * generate load. This package does not depend on any particular benchmark.
  */
 @NullMarked
 package io.grape.benchmarks.cluster;

@@ -32,8 +32,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How long a node needs for what it missed: entries written while it was down, everything on an empty disk, and two seconds behind a cut. The
- * others take writes meanwhile.
+ * Measures how long a node takes to catch up after a restart, after a two-second partition, and after joining with an
+ * empty disk. The cluster keeps accepting writes during catch-up.
  */
 public final class CatchUpBenchmark {
     private static final int NODES = 3;
@@ -45,11 +45,11 @@ public final class CatchUpBenchmark {
     private static final double PARTITION_SECONDS = 2;
     private static final List<Column> COLUMNS = List.of(
             Column.lower("seconds", 2),
-            Column.lower("of these until it answers", 2),
+            Column.lower("first response, s", 2),
             new Column("entries missed", 0),
             Column.higher("entries/s", 0),
             new Column("snapshots", 0),
-            new Column("writes/s meanwhile", 0));
+            new Column("background writes/s", 0));
 
     private final ChaosCluster cluster;
     private final GrapeClient client;
@@ -60,10 +60,10 @@ public final class CatchUpBenchmark {
     private long written;
 
     /**
-     * How much of it.
+     * Benchmark parameters.
      *
-     * @param entries    that a node misses
-     * @param partitions of two seconds
+     * @param entries number of entries written while the node is down
+     * @param partitions number of two-second partitions
      */
     public record Settings(int entries, int partitions) {}
 
@@ -75,10 +75,10 @@ public final class CatchUpBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
-     * @throws IOException if a process fails in a way that was not asked for
+     * @param directory temporary directory on the disk under test; deleted afterwards
+     * @throws IOException if a process fails unexpectedly
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
@@ -94,26 +94,25 @@ public final class CatchUpBenchmark {
     }
 
     private Report measure(Path home, Settings settings, PrintWriter progress) throws IOException {
-        Report report = new Report("Catching up", COLUMNS)
+        Report report = new Report("Follower catch-up", COLUMNS)
                 .facts(Machine.describe(home))
                 .fact("nodes", NODES + " processes on this machine, policy force, default timeouts and checkpoints")
-                .fact("entries", "a point of " + DIMENSION + " components each, over all groups")
-                .fact("meanwhile", BACKGROUND_RATE + " writes/s go on")
+                .fact("entries", "one " + DIMENSION + "-dimensional point each, spread across all groups")
+                .fact("background load", BACKGROUND_RATE + " background writes/s")
                 .fact(
                         "seconds",
-                        "from the start of the process, or the end of the cut, until it has applied what the"
-                                + " leaders had committed then");
+                        "time from process start, or the end of the partition, until the node has applied" + " all entries committed at that point");
         fill(Math.max(1, settings.entries() / 10));
         watch.awaitSameState(BenchCluster.PATIENCE);
-        report.row("missed " + settings.entries() + " entries while it was down", afterDown(settings.entries()));
-        progress.println("catch-up after " + settings.entries() + " entries is done");
+        report.row("missed " + settings.entries() + " entries while down", afterDown(settings.entries()));
+        progress.println("Finished catch-up after " + settings.entries() + " missed entries");
         progress.flush();
         List<double[]> partitions = new ArrayList<>();
         for (int i = 0; i < settings.partitions(); i++) {
             partitions.add(afterPartition(1 + i % NODES));
         }
-        report.rounds("two seconds cut off", partitions);
-        progress.println("catch-up after partitions is done");
+        report.rounds("isolated for 2 s", partitions);
+        progress.println("Finished catch-up after partitions");
         progress.flush();
         report.row("a new node, empty disk", onAnEmptyDisk());
         return report;
@@ -157,7 +156,7 @@ public final class CatchUpBenchmark {
         return figures;
     }
 
-    /** A wiped node may not come back under its number: it leaves, and another one joins. */
+    /** A wiped node cannot rejoin under its old id, so this removes it and adds a new node. */
     private double[] onAnEmptyDisk() throws IOException {
         int gone = NODES;
         cluster.processes().kill(gone);
@@ -168,14 +167,14 @@ public final class CatchUpBenchmark {
         Map<Integer, Long> wanted = commits(gone);
         long beginNs = System.nanoTime();
         cluster.start(node);
-        Await.until("the new node to be known", BenchCluster.PATIENCE, () -> {
+        Await.until("the new node to appear in the member list", BenchCluster.PATIENCE, () -> {
             cluster.processes().requireRunning();
             return client.memberIds().contains(node);
         });
         return caughtUp(node, wanted, beginNs, sum(wanted), 0);
     }
 
-    /** Writes go on while it catches up, on a thread of their own: a node that does not answer yet holds up whoever asks it. */
+    /** Background writes use a separate thread, because polling blocks while the node is unresponsive. */
     private double[] caughtUp(int node, Map<Integer, Long> wanted, long beginNs, long missed, double snapshots)
             throws IOException {
         AtomicReference<Outcome> written = new AtomicReference<>(Outcome.NONE);
@@ -225,7 +224,7 @@ public final class CatchUpBenchmark {
         return sum(commits(without));
     }
 
-    /** Returns the highest commit index of each group at the nodes that run, without one. */
+    /** Returns each group's highest commit index among the responding nodes other than {@code without}. */
     private Map<Integer, Long> commits(int without) {
         Map<Integer, Long> commits = new HashMap<>();
         for (int groupId : client.groupIds()) {

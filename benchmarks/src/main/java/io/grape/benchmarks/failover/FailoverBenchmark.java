@@ -25,8 +25,8 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Takes the leader of a group away, again and again: by SIGKILL, by cutting its links, by SIGSTOP. Each time it measures how long no other
- * node led, and how long a client of that group waited between two acknowledged writes. Default timeouts.
+ * Measures failover with default timeouts by repeatedly killing (SIGKILL), isolating or pausing (SIGSTOP) a group's
+ * leader. Records the time until a new leader is elected and the longest gap between a client's acknowledged writes.
  */
 public final class FailoverBenchmark {
     private static final int NODES = 3;
@@ -34,17 +34,17 @@ public final class FailoverBenchmark {
     private static final String COLLECTION = "failover";
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** A preferred leader gets its group back two seconds after it has come again; then it is quiet for a moment. */
+    /** Settling time after the preferred leader regains its group, which happens two seconds after it rejoins. */
     private static final long SETTLES_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private static final List<Column> COLUMNS = List.of(
             new Column("times", 0),
-            Column.lower("another leader, p50 ms", 0),
-            Column.lower("another leader, max ms", 0),
-            Column.lower("writes again, p50 ms", 0),
-            Column.lower("writes again, max ms", 0),
+            Column.lower("election, p50 ms", 0),
+            Column.lower("election, max ms", 0),
+            Column.lower("write gap, p50 ms", 0),
+            Column.lower("write gap, max ms", 0),
             Column.lower("writes given up", 0),
-            new Column("until the fault is done, p50 ms", 0));
+            new Column("fault injection, p50 ms", 0));
 
     private final ChaosCluster cluster;
     private final GrapeClient client;
@@ -54,18 +54,18 @@ public final class FailoverBenchmark {
             RandomGeneratorFactory.of("L64X128MixRandom").create(1);
 
     /**
-     * What is wanted.
+     * Benchmark parameters.
      *
-     * @param times       of each loss
-     * @param groups      that hold points; 0 is one for each node
-     * @param idleSeconds without a write before each loss, so that groups may rest
+     * @param times number of repetitions of each fault
+     * @param groups number of data groups, or 0 for one per node
+     * @param idleSeconds time without writes before each fault, which lets groups hibernate
      */
     public record Settings(int times, int groups, double idleSeconds) {}
 
-    /** What is done to the leader. */
+    /** The fault injected into the leader. */
     private enum Loss {
         KILLED("killed"),
-        CUT_OFF("cut off"),
+        CUT_OFF("isolated"),
         PAUSED("paused");
 
         private final String text;
@@ -85,10 +85,10 @@ public final class FailoverBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
-     * @throws IOException if a process fails in a way that was not asked for
+     * @param directory temporary directory on the disk under test; deleted afterwards
+     * @throws IOException if a process fails unexpectedly
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path home = Directories.fresh(directory.toAbsolutePath());
@@ -106,22 +106,22 @@ public final class FailoverBenchmark {
     private Report measure(Path home, Settings settings) throws IOException {
         int times = settings.times();
         CollectionInfo collection = client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN);
-        Report report = new Report("Recovery from the loss of a leader", COLUMNS)
+        Report report = new Report("Leader failover", COLUMNS)
                 .facts(Machine.describe(home))
                 .fact("nodes", NODES + " processes on this machine, policy force, default timeouts")
                 .fact(
                         "groups",
                         client.groupIds().size() + ", idle for " + settings.idleSeconds() + " s before each loss")
                 .fact(
-                        "another leader",
-                        "from the fault until a living node says that it leads the group in a later term")
+                        "election",
+                        "time from the fault until another node reports leadership in a higher term")
                 .fact(
-                        "writes again",
+                        "write gap",
                         "longest time between two acknowledged writes of one client with default settings")
                 .fact(
-                        "until the fault is done",
-                        "of a kill: until the process is gone; the system closes its port shortly before")
-                .fact("cut off", "no Raft message comes or goes; clients still reach the node");
+                        "fault injection",
+                        "for a kill, time until the process exits; the OS closes its port slightly earlier")
+                .fact("isolated", "all Raft messages are dropped; clients can still reach the node");
         for (Loss loss : Loss.values()) {
             Figures figures = repeat(loss, collection, settings);
             report.row(
@@ -137,7 +137,7 @@ public final class FailoverBenchmark {
         return report;
     }
 
-    /** Returns a quantile, 0 to 1. */
+    /** Returns the value at a quantile between 0 and 1. */
     static double at(List<Double> figures, double quantile) {
         List<Double> sorted = figures.stream().sorted().toList();
         return sorted.get((int) Math.round(quantile * (sorted.size() - 1)));
@@ -159,7 +159,7 @@ public final class FailoverBenchmark {
                     writer.hold();
                     LockSupport.parkNanos(Math.round(settings.idleSeconds() * 1e9));
                 }
-                // Not always at the same moment of a heartbeat.
+                // Randomize the fault's timing within the heartbeat interval.
                 LockSupport.parkNanos(random.nextLong(TimeUnit.MILLISECONDS.toNanos(100)));
                 writer.begin();
                 long beginNs = System.nanoTime();
@@ -168,13 +168,13 @@ public final class FailoverBenchmark {
                 faultMs.add((System.nanoTime() - beginNs) / 1e6);
                 leaderMs.add(untilAnotherLeads(groupId, leader, beginNs) / 1e6);
                 long before = writer.acknowledged();
-                Await.until("writes again", BenchCluster.PATIENCE, () -> writer.acknowledged() > before + 50);
+                Await.until("writes to resume", BenchCluster.PATIENCE, () -> writer.acknowledged() > before + 50);
                 writesMs.add(writer.longestNs() / 1e6);
                 refused += writer.refused();
             }
             progress.printf(
                     Locale.ROOT,
-                    "%s %d of %d: group %d, another leader %.0f ms, writes again %.0f ms%n",
+                    "%s %d of %d: group %d, election %.0f ms, write gap %.0f ms%n",
                     loss.text,
                     i + 1,
                     settings.times(),
@@ -219,7 +219,7 @@ public final class FailoverBenchmark {
             }
             LockSupport.parkNanos(LOOK_NS);
         }
-        throw new IllegalStateException("nobody leads group " + groupId + " after " + BenchCluster.PATIENCE);
+        throw new IllegalStateException("no new leader in group " + groupId + " after " + BenchCluster.PATIENCE);
     }
 
     private Optional<NodeStatus> leader(int groupId) {
@@ -232,11 +232,11 @@ public final class FailoverBenchmark {
         return Optional.empty();
     }
 
-    /** Everybody is there again, has the same state, and leads what it should lead. */
+    /** Heals the cluster and waits until the replicas converge and every group has its preferred leader. */
     private void recover() throws IOException {
         cluster.heal();
         watch.awaitSameState(BenchCluster.PATIENCE);
-        Await.until("leaders where they belong", BenchCluster.PATIENCE, () -> {
+        Await.until("preferred leaders to be restored", BenchCluster.PATIENCE, () -> {
             for (int groupId : client.groupIds()) {
                 int preferred = (groupId - 1) % NODES + 1;
                 if (leader(groupId)

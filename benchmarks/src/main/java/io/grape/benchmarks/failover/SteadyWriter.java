@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client with the usual settings that writes one point of one group over and over, a write every other millisecond if it can, and
- * remembers its longest wait. Thread: its own; the rest is for another one.
+ * Overwrites one point about every 2 ms, using default client settings, and tracks the longest gap between
+ * acknowledgements. Writes run on a dedicated thread, controlled from one other thread.
  */
 final class SteadyWriter implements AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -29,7 +29,7 @@ final class SteadyWriter implements AutoCloseable {
     private volatile boolean isHeld;
     private volatile boolean stopped;
 
-    /** @param id a point of the group that is to be written to */
+    /** @param id id of a point in the target group */
     SteadyWriter(List<String> endpoints, String collection, long id) {
         this.client =
                 GrapeClient.connect(ClientConfig.builder().endpoints(endpoints).build());
@@ -63,7 +63,7 @@ final class SteadyWriter implements AutoCloseable {
         }
     }
 
-    /** Begins no write until {@link #release}. */
+    /** Stops issuing writes until {@link #release}. */
     void hold() {
         isHeld = true;
     }
@@ -72,7 +72,7 @@ final class SteadyWriter implements AutoCloseable {
         isHeld = false;
     }
 
-    /** Forgets the longest wait. If writes are held, the next wait counts from now. */
+    /** Resets the longest gap. If the writer is paused, the next gap is measured from now. */
     void begin() {
         longestNs = 0;
         if (isHeld) {
@@ -80,7 +80,7 @@ final class SteadyWriter implements AutoCloseable {
         }
     }
 
-    /** Returns the longest time between two acknowledged writes, nanoseconds. */
+    /** Returns the longest time between two acknowledged writes. */
     long longestNs() {
         return longestNs;
     }
@@ -90,7 +90,7 @@ final class SteadyWriter implements AutoCloseable {
         return acknowledged.get();
     }
 
-    /** Returns how many writes the client gave up. */
+    /** Returns the number of writes that failed after all retries. */
     long refused() {
         return refused.get();
     }

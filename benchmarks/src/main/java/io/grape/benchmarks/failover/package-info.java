@@ -1,8 +1,8 @@
 /**
- * How long a cluster needs to be itself again: until somebody leads and clients write after a leader was killed, cut off or paused, and until
- * a node has what it missed.
+ * Recovery benchmarks: failover time after a leader is killed, isolated or paused, and the catch-up time of a lagging
+ * node.
  *
- * <p>One thread hurts and measures; a {@code SteadyWriter} has another.
+ * <p>One thread injects faults and measures. {@code SteadyWriter} writes on its own thread.
  */
 @NullMarked
 package io.grape.benchmarks.failover;

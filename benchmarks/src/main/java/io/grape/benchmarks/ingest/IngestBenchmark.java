@@ -41,7 +41,7 @@ public final class IngestBenchmark {
     private static final List<Column> COLUMNS = List.of(
             Column.higher("points/s", 0),
             Column.lower("seconds", 1),
-            Column.lower("processor us a point", 1));
+            Column.lower("CPU us/point", 1));
 
     private final Path home;
     private final Settings settings;
@@ -50,12 +50,12 @@ public final class IngestBenchmark {
     private final Map<String, List<double[]>> rounds = new LinkedHashMap<>();
 
     /**
-     * How much.
+     * Benchmark parameters.
      *
-     * @param points    of 100 components unless told otherwise
-     * @param dimension components
-     * @param rounds    of each contender, in turns
-     * @param inFlight  writes without an answer
+     * @param points number of points to import
+     * @param dimension vector dimension
+     * @param rounds number of rounds per cluster size, interleaved
+     * @param inFlight maximum number of unacknowledged writes
      */
     public record Settings(int points, int dimension, int rounds, int inFlight) {
     }
@@ -67,10 +67,10 @@ public final class IngestBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
-     * @param progress  a line for each round of each contender
+     * @param directory working directory on the disk under test; files created in it are deleted afterwards
+     * @param progress receives one line per import
      * @throws IOException if a process or the disk fails
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
@@ -103,7 +103,7 @@ public final class IngestBenchmark {
         return nodes == 1 ? "one node" : nodes + " nodes, " + nodes + " replicas";
     }
 
-    /** Twice: what the first file finds is a cluster that has just been started, whose code is still being compiled. */
+    /** Imports the file twice: first into a cold cluster, then again after JIT warm-up. */
     private void ingest(int nodes, Path file) throws IOException {
         Path directory = home.resolve("nodes");
         Wanted wanted = new Wanted(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_HEAP, "");
@@ -125,7 +125,7 @@ public final class IngestBenchmark {
         double cpuMicros = (cpuSeconds(cluster) - cpuBefore) * 1e6 / settings.points();
         long held = client.collection(COLLECTION).points();
         if (held != settings.points() || result.points() != settings.points()) {
-            throw new IOException(held + " points are in, of " + settings.points());
+            throw new IOException("import is incomplete: collection has " + held + " points, expected " + settings.points());
         }
         double seconds = result.elapsedNs() / 1e9;
         double rate = settings.points() / seconds;

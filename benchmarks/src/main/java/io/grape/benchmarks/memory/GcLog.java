@@ -8,23 +8,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The collections of one JVM, as {@code -Xlog:gc} with the decoration {@code uptime} writes them.
+ * The GC pauses of one JVM, parsed from {@code -Xlog:gc} output with the {@code uptime} decorator.
  *
- * @param pauses in the order of their time
+ * @param pauses pauses in chronological order
  */
 record GcLog(List<Pause> pauses) {
     private static final Pattern LINE = Pattern.compile("\\[(\\d+\\.\\d+)s] GC\\(\\d+\\) Pause (.*) (\\d+\\.\\d+)ms");
 
     /**
-     * A collection that stopped the threads.
+     * A stop-the-world pause.
      *
-     * @param atSeconds since the start of the JVM
-     * @param what      kind and cause, with what it freed
-     * @param ms        how long
+     * @param atSeconds time since JVM start
+     * @param what collection type, cause and heap sizes
+     * @param ms duration in milliseconds
      */
     record Pause(double atSeconds, String what, double ms) {}
 
-    /** Copies the list. */
     GcLog {
         pauses = List.copyOf(pauses);
     }
@@ -42,7 +41,7 @@ record GcLog(List<Pause> pauses) {
                 .toList());
     }
 
-    /** Returns those after the first {@code count}. */
+    /** Returns a log without the first {@code count} pauses. */
     GcLog after(int count) {
         return new GcLog(pauses.subList(Math.min(count, pauses.size()), pauses.size()));
     }

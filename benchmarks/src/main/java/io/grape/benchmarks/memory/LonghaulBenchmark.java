@@ -31,13 +31,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Three nodes with the heap of {@code ./grape} take writes and searches at a steady rate; after a warm-up it is counted what they allocate,
- * how often they collect and for how long, and how their memory grows. Then they are left alone.
+ * Measures allocation rate, GC pauses and memory growth of three nodes under a steady load of writes and searches,
+ * followed by their idle CPU usage. The nodes use the default heap of {@code ./grape}.
  *
- * <p>The warm-up ends with a collection: otherwise it would be chance how full it leaves the heap, and so whether the stretch has one. How
- * long the heap lasts at the rate that was measured is a column of its own.
+ * <p>The warm-up ends with a forced GC, so that the number of measured collections does not depend on how full the
+ * warm-up left the heap. The report also gives the expected interval between collections at the measured allocation
+ * rate.
  *
- * <p>Metrics are asked for at the ends of the stretch and ten times in it; what answering costs is part of what is measured.
+ * <p>Metrics are scraped at the start and ten more times during the measurement. The results include the cost of
+ * scraping.
  */
 public final class LonghaulBenchmark {
     private static final int DIMENSION = 100;
@@ -48,9 +50,9 @@ public final class LonghaulBenchmark {
     private static final List<Column> COLUMNS = List.of(
             Column.lower("allocated KiB/s", 1),
             Column.lower("collections", 0),
-            Column.higher("minutes between two at that rate", 1),
+            Column.higher("expected minutes between GCs", 1),
             Column.lower("longest pause ms", 1),
-            Column.lower("pauses in all ms", 1),
+            Column.lower("total pause ms", 1),
             new Column("heap used MiB", 1),
             Column.lower("resident growth MiB", 1),
             new Column("resident MiB", 0),
@@ -61,15 +63,15 @@ public final class LonghaulBenchmark {
     private final PrintWriter progress;
 
     /**
-     * How much of it.
+     * Benchmark parameters.
      *
-     * @param minutes       that are measured
-     * @param warmUpMinutes before
-     * @param writes        a second, of one point each, of a set that is written over and over
-     * @param searches      a second
-     * @param points        of that set
-     * @param idleSeconds   over which the nodes are watched when they are left alone
-     * @param profile       whether the JVMs record what allocates, into {@code node-PID.jfr}; that allocates itself
+     * @param minutes duration of the measurement
+     * @param warmUpMinutes duration of the warm-up
+     * @param writes single-point writes per second
+     * @param searches searches per second
+     * @param points size of the set of points that is repeatedly overwritten
+     * @param idleSeconds duration of the idle CPU measurement
+     * @param profile whether to record an allocation profile to {@code node-PID.jfr}; recording itself allocates
      */
     public record Settings(
             double minutes,
@@ -80,7 +82,7 @@ public final class LonghaulBenchmark {
             double idleSeconds,
             boolean profile) {}
 
-    /** What is known of one node at one moment. */
+    /** Memory and CPU usage of one node at one point in time. */
     private record Sample(double heapUsed, double allocated, double edenBytes, ProcStat process) {}
 
     private LonghaulBenchmark(Settings settings, PrintWriter progress) {
@@ -89,9 +91,10 @@ public final class LonghaulBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed, but for recordings
+     * @param directory working directory on the disk under test; node data is deleted afterwards, while recordings
+     *     are kept
      * @throws IOException if a process fails
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
@@ -127,10 +130,10 @@ public final class LonghaulBenchmark {
         Thread beside = new Thread(() -> searched[0] = searches.until(stop::get), "searches");
         beside.setDaemon(true);
         beside.start();
-        say("warm-up, " + settings.warmUpMinutes() + " minutes");
+        say("Warming up for " + settings.warmUpMinutes() + " minutes");
         writes.run(settings.warmUpMinutes() * 60);
 
-        // The first page of metrics loads its classes, and belongs to the warm-up.
+        // The first scrape loads classes, so run it as part of the warm-up.
         samples(cluster);
         List<Integer> collectionsBefore = new ArrayList<>();
         for (int node = 1; node <= cluster.size(); node++) {
@@ -146,7 +149,7 @@ public final class LonghaulBenchmark {
             last = writes.run(settings.minutes() * 60 / SAMPLES);
             failed += last.failed();
             samples.add(samples(cluster));
-            say(String.format(Locale.ROOT, "%d of %d stretches, write p99 %.2f ms", i + 1, SAMPLES, last.millis(99)));
+            say(String.format(Locale.ROOT, "Interval %d of %d: write p99 %.2f ms", i + 1, SAMPLES, last.millis(99)));
         }
         double seconds = (System.nanoTime() - beginNs) / 1e9;
         stop.set(true);
@@ -178,25 +181,24 @@ public final class LonghaulBenchmark {
     }
 
     private Report report(Path home, double seconds, long failed, Outcome searched) throws IOException {
-        return new Report("Long haul", COLUMNS)
+        return new Report("Memory under sustained load", COLUMNS)
                 .facts(Machine.describe(home))
                 .fact(
                         "nodes",
-                        "3 processes on this machine, policy force, " + String.join(" ", BenchCluster.DEFAULT_HEAP))
+                        "3 processes on this machine, sync policy force, " + String.join(" ", BenchCluster.DEFAULT_HEAP))
                 .fact(
                         "load",
-                        settings.writes() + " writes/s over " + settings.points() + " points of " + DIMENSION
-                                + " components, and " + settings.searches() + " searches/s, open loop")
+                        settings.writes() + " writes/s over " + settings.points() + " points with " + DIMENSION + " dimensions, and " + settings.searches() + " searches/s, open loop")
                 .fact(
                         "measured",
                         String.format(
                                 Locale.ROOT,
-                                "%.0f s after %.1f minutes of warm-up and a collection",
+                                "%.0f s after %.1f minutes of warm-up and a forced GC",
                                 seconds,
                                 settings.warmUpMinutes()))
                 .fact("not answered", failed + " writes, " + searched.failed() + " searches")
                 .fact("search p99, warm-up included", String.format(Locale.ROOT, "%.2f ms", searched.millis(99)))
-                .fact("idle", settings.idleSeconds() + " s, after a third of that");
+                .fact("idle", settings.idleSeconds() + " s, after settling for a third of that time");
     }
 
     private void row(
@@ -270,8 +272,7 @@ public final class LonghaulBenchmark {
         for (int node = 1; node <= cluster.size(); node++) {
             Scrape scrape = Scrape.of(cluster.processes().endpoint(node));
             double heap = scrape.sum("jvm_memory_used_bytes", "area=\"heap\"");
-            // Objects begin in the space called Eden: what collections have found there, and what has come since the
-            // last one.
+            // Total allocation is the Eden usage counted by past collections plus the current Eden usage.
             double allocated = scrape.sum("jvm_memory_pool_allocated_bytes_total", "pool=\"Eden")
                     + scrape.sum("jvm_memory_pool_used_bytes", "pool=\"Eden");
             samples.add(new Sample(

@@ -1,6 +1,7 @@
 /**
- * Hours instead of seconds: what nodes allocate, collect and hold while they do the same all the time. One thread conducts and writes,
- * another searches.
+ * Measures allocation, garbage collection and memory growth of nodes under a long, steady load.
+ *
+ * <p>The calling thread drives the benchmark and sends writes; a second thread sends searches.
  */
 @NullMarked
 package io.grape.benchmarks.memory;

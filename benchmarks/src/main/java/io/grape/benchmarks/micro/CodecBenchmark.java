@@ -18,7 +18,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Encoding, checking and decoding of an upsert of 100-d vectors and of an append of 512-byte entries. */
+/**
+ * Measures encoding, validation and decoding of upserts with 100-dimensional vectors and appends with 512-byte
+ * entries.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -68,7 +71,7 @@ public class CodecBenchmark {
         return FrameCheck.check(appendFrame, 0, appendFrame.capacity());
     }
 
-    /** Reads the ids of all points; the vectors are left where they are. */
+    /** Reads all point ids without reading or copying the vectors. */
     @Benchmark
     public long decodeUpsert() {
         upsert.wrapAndApplyHeader(upsertFrame, 0, header);

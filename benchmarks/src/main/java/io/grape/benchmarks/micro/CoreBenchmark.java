@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The consensus core without threads, disk and network: what three replicas do together for so many proposals, from the leader's log to
- * the commit at all, and what one of them alone does.
+ * Measures the cost of committing a batch of proposals in the Raft core, without threads, disk or network, for three
+ * replicas and for a single voter.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -39,7 +39,7 @@ public class CoreBenchmark {
     private static final long TURN_NS = 100_000;
     private static final int EXCHANGES = 3;
 
-    /** Proposals of one turn, which travel in one append. */
+    /** Proposals per duty cycle, which are replicated in a single append. */
     @Param({"1", "16", "256"})
     public int entries;
 
@@ -51,7 +51,7 @@ public class CoreBenchmark {
     private RingLog aloneLog;
     private long nowNs;
 
-    /** Elects the first. */
+    /** Creates both groups and elects node 0 as their leader. */
     @Setup(Level.Trial)
     public void elect() {
         for (int i = 0; i < REPLICAS; i++) {
@@ -69,11 +69,11 @@ public class CoreBenchmark {
         alone.tick(nowNs, outputs[0]);
         turnAlone();
         if (groups[0].role() != Role.LEADER || alone.role() != Role.LEADER) {
-            throw new IllegalStateException("nobody was elected");
+            throw new IllegalStateException("no leader was elected during setup");
         }
     }
 
-    /** Leader and two followers, to the commit; answers the commit index. */
+    /** Commits a batch on a leader and two followers, and returns the commit index. */
     @Benchmark
     public long proposeAppendAndCommit() {
         nowNs += TURN_NS;
@@ -87,7 +87,7 @@ public class CoreBenchmark {
         return groups[0].commitIndex();
     }
 
-    /** The only voter; answers the commit index. */
+    /** Commits a batch in a single-voter group, and returns the commit index. */
     @Benchmark
     public long proposeAlone() {
         nowNs += TURN_NS;
@@ -105,7 +105,7 @@ public class CoreBenchmark {
         outputs[0].clear();
     }
 
-    /** Every replica ends its batch, its disk is instant, and its messages arrive. */
+    /** Ends the batch on each replica, marks its log durable and delivers its messages. */
     private void exchange() {
         for (int i = 0; i < REPLICAS; i++) {
             groups[i].endOfBatch(nowNs, outputs[i]);

@@ -30,7 +30,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 import org.roaringbitmap.RoaringBitmap;
 
-/** What a collection with a graph does for each search and each write. Random vectors. */
+/** Measures searches and writes on a graph-indexed collection of random vectors. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -67,7 +67,7 @@ public class GraphBenchmark {
     private int query;
     private int written;
 
-    /** Fills and links. */
+    /** Populates the collection and builds its index. */
     @Setup(Level.Trial)
     public void fill() throws IOException {
         directory = Files.createTempDirectory("graph-benchmark");
@@ -114,21 +114,21 @@ public class GraphBenchmark {
         return searcher.search(queries, query * dimension * Float.BYTES, K, how);
     }
 
-    /** Through the graph. */
+    /** Searches the graph without a filter. */
     @Benchmark
     public long graphSearch() {
         how.reset().beam(beam);
         return search();
     }
 
-    /** Through the graph, every other row allowed. */
+    /** Searches the graph with a filter that matches every second row. */
     @Benchmark
     public long graphSearchOfHalf() {
         how.reset().beam(beam).rows(half);
         return search();
     }
 
-    /** Through the graph, without eight ids. */
+    /** Searches the graph with eight ids excluded. */
     @Benchmark
     public long graphSearchWithoutSome() {
         how.reset().beam(beam).idsMean(SearchParameters.Ids.DENIED);
@@ -138,7 +138,7 @@ public class GraphBenchmark {
         return search();
     }
 
-    /** Eight ids looked up and compared. */
+    /** Looks up and scores eight allowed ids. */
     @Benchmark
     public long searchAmongSome() {
         how.reset().idsMean(SearchParameters.Ids.ALLOWED);
@@ -148,14 +148,14 @@ public class GraphBenchmark {
         return search();
     }
 
-    /** Comparing every point. */
+    /** Scores every point. */
     @Benchmark
     public long exactSearch() {
         how.reset().exact(true);
         return search();
     }
 
-    /** A point replaced; linking it is the builder's. */
+    /** Overwrites a point. Excludes graph insertion, which the index builder does asynchronously. */
     @Benchmark
     public long add() {
         written = (written + 1) % points;
@@ -163,7 +163,7 @@ public class GraphBenchmark {
         return written;
     }
 
-    /** Unmaps and removes what was made. */
+    /** Closes the collection and deletes its files. */
     @TearDown(Level.Trial)
     public void remove() throws IOException {
         searcher.close();

@@ -61,7 +61,7 @@ public class IdMapBenchmark {
         }
     }
 
-    /** Ids as applications have them: not dense. */
+    /** Returns a sparse id, as is typical of applications. */
     private static long id(int row) {
         return row * 1_000_003L;
     }
@@ -77,13 +77,13 @@ public class IdMapBenchmark {
         return entry.ordinal();
     }
 
-    /** An id that is not there. */
+    /** Looks up an absent id. */
     @Benchmark
     public boolean chronicleMapMiss() {
         return chronicle.get(key.set(1, draw()), entry);
     }
 
-    /** Bytes an entry of the file that the store's map takes. */
+    /** Returns the map's file size per entry of capacity. */
     double chronicleBytesAnEntry() throws IOException {
         long bytes = 0;
         try (var files = Files.list(directory)) {
@@ -91,11 +91,11 @@ public class IdMapBenchmark {
                 bytes += Files.size(file);
             }
         }
-        // Made for twice the entries, as a map that has just grown is.
+        // The map is sized for twice its entry count, as it is just after a resize.
         return (double) bytes / (2L * entries);
     }
 
-    /** Unmaps and removes what was made. */
+    /** Closes the map and deletes its files. */
     @TearDown(Level.Trial)
     public void remove() throws IOException {
         chronicle.close();

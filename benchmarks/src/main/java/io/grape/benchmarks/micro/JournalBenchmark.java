@@ -25,7 +25,10 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Entries of 512 bytes staged, checksummed and written as one batch, without a force; {@code bench journal} has the disk. */
+/**
+ * Measures staging, checksumming and writing a batch of 512-byte entries. The journal is synced only periodically, to
+ * release segments.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -46,7 +49,7 @@ public class JournalBenchmark {
     private GroupLog group;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[ENTRY_BYTES]);
 
-    /** Opens an empty journal on the temporary directory's disk. */
+    /** Opens an empty journal in a temporary directory. */
     @Setup(Level.Trial)
     public void open() throws IOException {
         directory = Files.createTempDirectory("journal-benchmark");
@@ -55,7 +58,7 @@ public class JournalBenchmark {
         group = journal.group(0);
     }
 
-    /** Answers the position written. */
+    /** Appends and writes one batch, and returns the written position. */
     @Benchmark
     public long appendAndWrite() {
         for (int i = 0; i < entries; i++) {
@@ -64,7 +67,7 @@ public class JournalBenchmark {
         journal.flush();
         long index = group.lastIndex();
         if (index > KEPT && index % KEPT < entries) {
-            // Segments are given back when what is in them is forced and no log needs it.
+            // A segment is released only after it has been synced and no log references it.
             journal.force();
             group.appliedThrough(index - 1);
             group.compactTo(index - 1, 1);
@@ -73,7 +76,7 @@ public class JournalBenchmark {
         return journal.writtenPosition();
     }
 
-    /** Removes what was made. */
+    /** Closes the journal and deletes its files. */
     @TearDown(Level.Trial)
     public void remove() throws IOException {
         journal.close();

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** One query against rows that are in the processor's cache, with the kernel that this machine gets. {@code bench kernels} has the others. */
+/** Measures the distance kernel selected for this machine, scoring one query against rows that fit in the CPU cache. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -40,7 +40,7 @@ public class KernelBenchmark {
     private int stride;
     private int next;
 
-    /** Fills query and rows. */
+    /** Generates a random query and random rows. */
     @Setup(Level.Trial)
     public void fill() {
         Arena arena = Arena.ofAuto();
@@ -71,7 +71,7 @@ public class KernelBenchmark {
         return kernel.squaredDistance(query, rows, row(), stride);
     }
 
-    /** All 64 rows in one call. */
+    /** Scores all 64 rows in one call. */
     @Benchmark
     public float squaredDistanceOfAll() {
         kernel.squaredDistance(query, rows, 0, stride, ROWS, scores);

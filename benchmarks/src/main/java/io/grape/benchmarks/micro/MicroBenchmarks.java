@@ -24,9 +24,10 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * Runs the JMH benchmarks and makes one report of them. Forks get the flags of this JVM, but for its agents.
+ * Runs the JMH benchmarks and combines their results into one report. Forks inherit this JVM's flags, except for
+ * agents.
  *
- * <p>Quick runs measure three times a quarter of a second in one fork: to see that it works, not for figures.
+ * <p>Quick mode runs three 250 ms iterations in one fork. It is a smoke test and does not give reliable results.
  */
 public final class MicroBenchmarks {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
@@ -34,10 +35,10 @@ public final class MicroBenchmarks {
     private MicroBenchmarks() {}
 
     /**
-     * Runs what matches.
+     * Runs the matching benchmarks.
      *
-     * @param patterns regular expressions over {@code Class.method}; none for all
-     * @param out      JMH's own JSON file
+     * @param patterns regular expressions matched against {@code Class.method}; empty to run all benchmarks
+     * @param out output file for JMH's JSON results
      */
     public static Report run(List<String> patterns, boolean quick, Path out) throws RunnerException, IOException {
         Map<String, String> machine =
@@ -70,7 +71,7 @@ public final class MicroBenchmarks {
         return new Runner(options.build()).run();
     }
 
-    /** A column for each unit that there is, and the last one for bytes. */
+    /** Builds a report with one column per score unit and a final column for bytes allocated per operation. */
     private static Report report(Collection<RunResult> results) {
         List<Column> columns = Stream.concat(
                         results.stream()
@@ -78,7 +79,7 @@ public final class MicroBenchmarks {
                                 .distinct(),
                         Stream.of(Column.lower("B/op", 3)))
                 .toList();
-        Report report = new Report("Hot paths, by JMH", columns);
+        Report report = new Report("JMH microbenchmarks", columns);
         for (RunResult result : results) {
             report.rounds(
                     name(result),

@@ -6,7 +6,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A log of the last few thousand entries in memory, durable at once, that allocates nothing: what is measured is the core alone. */
+/**
+ * An allocation-free, in-memory Raft log that retains the last 4,096 entries, for measuring the Raft core in
+ * isolation.
+ */
 final class RingLog implements RaftLog {
     static final int MOST_BYTES = 512;
     private static final int SLOTS = 1 << 12;
@@ -71,7 +74,7 @@ final class RingLog implements RaftLog {
 
     @Override
     public void compactTo(long index, long term) {
-        // The ring forgets by itself.
+        // No-op: old entries are overwritten when the ring wraps.
     }
 
     @Override
@@ -101,11 +104,11 @@ final class RingLog implements RaftLog {
 
     @Override
     public void repaired() {
-        // Nothing is ever damaged here.
+        // No-op: this log is never corrupt.
     }
 
     @Override
     public void hardState(long term, int votedFor, long commitIndex) {
-        // Nothing is read back.
+        // No-op: the hard state is never recovered.
     }
 }

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** From a point id to the group that owns it. */
+/** Measures routing from a point id to its owning group. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -53,33 +53,33 @@ public class RouterBenchmark {
         router = new ShardRouter(new ShardTable(1, owners, epochs, groups));
     }
 
-    /** The hash alone. */
+    /** Measures hash throughput. */
     @Benchmark
     public long hash() {
         return ShardHash.hash(COLLECTION, 0, id++);
     }
 
-    /** The hash alone, each waiting for the one before: the multiplications that XXH64 does one after the other. */
+    /** Measures XXH64 latency by making each hash depend on the previous one. */
     @Benchmark
     public long hashDependent() {
         id = ShardHash.hash(COLLECTION, 0, id);
         return id;
     }
 
-    /** Independent lookups, as a client's batch makes them. */
+    /** Measures the throughput of independent lookups, as when a client routes a batch. */
     @Benchmark
     public int groupOf() {
         return router.groupOf(COLLECTION, 0, id++);
     }
 
-    /** Each lookup waits for the one before: the latency of one. */
+    /** Measures lookup latency by making each lookup depend on the previous one. */
     @Benchmark
     public long groupOfDependent() {
         id += router.groupOf(COLLECTION, 0, id) + 1;
         return id;
     }
 
-    /** What a write needs: the shard, its epoch, its group and the group's leader, from one table. */
+    /** Measures all lookups needed to route a write: shard, shard epoch, group and leader. */
     @Benchmark
     public long shardEpochGroupAndLeader() {
         ShardTable table = router.table();

@@ -6,13 +6,15 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes the messages that benchmarks and the allocation gate work on. Not thread-safe; allocates only when made. */
+/**
+ * Encodes sample messages for benchmarks and allocation tests. Not thread-safe; does not allocate after construction.
+ */
 public final class SampleFrames {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final UpsertEncoder upsert = new UpsertEncoder();
     private final AppendEntriesEncoder append = new AppendEntriesEncoder();
 
-    /** Writes an upsert of so many points and returns the frame's length. */
+    /** Encodes an upsert with the given number of points and returns the frame length. */
     public int upsert(UnsafeBuffer buffer, int points, int dimension, byte[] vectors) {
         upsert.wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(1)
@@ -37,7 +39,7 @@ public final class SampleFrames {
         return MessageHeaderEncoder.ENCODED_LENGTH + upsert.encodedLength();
     }
 
-    /** Writes an append of so many entries and returns the frame's length. */
+    /** Encodes an append with the given number of entries and returns the frame length. */
     public int append(UnsafeBuffer buffer, int entries, int entryLength, byte[] payload) {
         append.wrapAndApplyHeader(buffer, 0, header)
                 .groupId(0)

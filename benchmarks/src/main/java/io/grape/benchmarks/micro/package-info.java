@@ -1,7 +1,7 @@
 /**
- * JMH benchmarks of what runs for every message, one class for each part.
+ * JMH benchmarks of the hot paths, one class per component.
  *
- * <p>{@link io.grape.benchmarks.micro.MicroBenchmarks} runs them with the allocation profiler: bytes per operation are a
- * gate wherever they run, times only mean something beside other times of the same machine and hour.
+ * <p>{@link io.grape.benchmarks.micro.MicroBenchmarks} runs them with the allocation profiler. Bytes per operation
+ * are comparable across machines; timings are comparable only on the same machine under the same conditions.
  */
 package io.grape.benchmarks.micro;

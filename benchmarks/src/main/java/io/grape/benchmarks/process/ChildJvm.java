@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A JVM with the flags and the class path of this one, another main class, and a file for what it prints. It is ended when this
- * is closed, and when this process is told to end.
+ * A child JVM that inherits this JVM's flags and class path and writes its output to a file. It is terminated on
+ * {@link #close} or when this JVM shuts down.
  */
 public final class ChildJvm implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -24,23 +24,23 @@ public final class ChildJvm implements AutoCloseable {
     private ChildJvm(Process process, Path log) {
         this.process = process;
         this.log = log;
-        this.hook = ShutdownHook.add("end-child", process::destroyForcibly);
+        this.hook = ShutdownHook.add("stop-child", process::destroyForcibly);
     }
 
     /**
-     * Starts one.
+     * Starts a child JVM.
      *
-     * @param main    its main class
-     * @param options of the JVM, after the inherited flags
-     * @param log     gets what it prints
-     * @throws IOException if it cannot be started
+     * @param main main class
+     * @param options JVM options, appended to the inherited flags
+     * @param log file that receives stdout and stderr
+     * @throws IOException if the process cannot be started
      */
     public static ChildJvm start(Class<?> main, List<String> options, Path log, List<String> arguments)
             throws IOException {
         return start(main.getName(), System.getProperty("java.class.path"), options, log, arguments);
     }
 
-    /** As the other one, with another class path. */
+    /** Starts a child JVM with the given class path. */
     public static ChildJvm start(String main, String classPath, List<String> options, Path log, List<String> arguments)
             throws IOException {
         List<String> command = new ArrayList<>(JavaCommand.of(main, classPath, options));
@@ -54,25 +54,25 @@ public final class ChildJvm implements AutoCloseable {
                 log);
     }
 
-    /** Returns its process id. */
+    /** Returns the process id. */
     public long pid() {
         return process.pid();
     }
 
-    /** Returns whether it is still there. */
+    /** Returns whether the process is alive. */
     public boolean isRunning() {
         return process.isAlive();
     }
 
-    /** Returns what it has printed so far. */
+    /** Returns the output written so far. */
     public List<String> printed() throws IOException {
         return Files.readAllLines(log);
     }
 
     /**
-     * Waits until it ends by itself.
+     * Waits for the process to exit.
      *
-     * @throws IOException if it does not end in time, or with another code than zero; with the end of what it printed
+     * @throws IOException on timeout or a non-zero exit code; the message includes the last lines of output
      */
     public void await(Duration timeout) throws IOException {
         try {
@@ -88,14 +88,14 @@ public final class ChildJvm implements AutoCloseable {
                 + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
     }
 
-    /** Ends it: SIGTERM, then SIGKILL if it is slow. */
+    /** Terminates the process with SIGTERM, followed by SIGKILL after 10 seconds. */
     @Override
     public void close() {
         end(process, PATIENCE);
         hook.close();
     }
 
-    /** Ends any process: SIGTERM, then SIGKILL if it takes longer than that. */
+    /** Terminates a process with SIGTERM, followed by SIGKILL if it does not exit within the timeout. */
     public static void end(Process process, Duration patience) {
         process.destroy();
         try {

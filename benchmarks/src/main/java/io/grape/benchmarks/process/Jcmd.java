@@ -3,14 +3,14 @@ package io.grape.benchmarks.process;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Diagnostic commands to another JVM, by the {@code jcmd} of this one. */
+/** Sends diagnostic commands to another JVM using this JDK's {@code jcmd}. */
 public final class Jcmd {
     private Jcmd() {}
 
     /**
-     * Runs them one after the other, and returns what they printed. Each call starts a JVM.
+     * Runs the commands in order and returns their output. Each call starts a new JVM.
      *
-     * @throws IOException if it fails
+     * @throws IOException if {@code jcmd} fails
      */
     public static String run(long pid, String... commands) throws IOException {
         return Program.run(

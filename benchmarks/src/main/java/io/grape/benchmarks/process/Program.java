@@ -6,23 +6,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Programs of the system that end soon and say little. */
+/** Runs short-lived external commands and captures their output. */
 public final class Program {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private Program() {}
 
     /**
-     * Runs one to its end, and returns what it printed.
+     * Runs a command to completion and returns its output.
      *
-     * @throws IOException with that, if it fails or takes more than a minute
+     * @throws IOException if the command fails or takes more than a minute; the message includes its output
      */
     public static String run(String... command) throws IOException {
         return run(PATIENCE, command);
     }
 
     static String run(Duration patience, String... command) throws IOException {
-        // Not a pipe: to read one to its end would wait for as long as the program likes.
+        // Redirect to a file, because reading a pipe to EOF could block beyond the timeout.
         Path output = Files.createTempFile("grape-program", ".log");
         try {
             Process process = new ProcessBuilder(command)
@@ -34,12 +34,12 @@ public final class Program {
             String printed = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
             if (!hasEnded || process.exitValue() != 0) {
                 throw new IOException(
-                        String.join(" ", command) + (hasEnded ? " failed: " : " did not end: ") + printed.strip());
+                        String.join(" ", command) + (hasEnded ? " failed: " : " timed out: ") + printed.strip());
             }
             return printed;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + command[0] + " runs", interrupted);
+            throw new IOException("interrupted while waiting for " + command[0], interrupted);
         } finally {
             Files.delete(output);
         }

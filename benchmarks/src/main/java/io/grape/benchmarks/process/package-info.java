@@ -1,6 +1,4 @@
-/**
- * Other JVMs like this one, started with a main class and ended with this one, and programs of the system. One thread each; knows nothing of what they do.
- */
+/** General-purpose utilities for running child JVMs and external commands. Instances are not thread-safe. */
 @NullMarked
 package io.grape.benchmarks.process;
 

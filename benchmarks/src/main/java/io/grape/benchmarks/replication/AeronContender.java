@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Three member processes of Aeron Cluster. */
+/** A running Aeron Cluster of three member processes. */
 final class AeronContender implements Contender {
     static final String NAME = "aeron-cluster";
     private final List<Integer> ports;
@@ -18,7 +18,7 @@ final class AeronContender implements Contender {
         this.ports = ports;
     }
 
-    /** Aeron Cluster at a file sync level: 0 leaves it to the page cache, 1 and 2 force. */
+    /** Launches Aeron Cluster at a file sync level: 0 writes to the page cache only, while 1 and 2 sync to disk. */
     record Theirs(int syncLevel, String idle, int mtuLength) implements Launch {
         @Override
         public String name() {

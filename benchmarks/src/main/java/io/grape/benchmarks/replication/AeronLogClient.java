@@ -11,7 +11,9 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Aeron Cluster: an entry is a session message that the clustered service answers once it is committed. */
+/**
+ * Aeron Cluster client. Sends each entry as a session message, which the clustered service acknowledges after commit.
+ */
 final class AeronLogClient implements LogClient, EgressListener {
     private static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -25,7 +27,7 @@ final class AeronLogClient implements LogClient, EgressListener {
     AeronLogClient(String ingressEndpoints, String idleStrategy, Outcomes outcomes) {
         this.outcomes = outcomes;
         IdleMode idle = IdleMode.of(idleStrategy);
-        // In shared memory, as ours is.
+        // The driver directory is in shared memory, as it is for Grape.
         this.driver = MediaDriver.launch(AeronTuning.driver(CommonContext.generateRandomDirName(), idle));
         try {
             this.cluster = AeronCluster.connect(new AeronCluster.Context()
@@ -36,7 +38,7 @@ final class AeronLogClient implements LogClient, EgressListener {
                     .ingressEndpoints(ingressEndpoints)
                     .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
         } catch (RuntimeException failed) {
-            // Its thread would keep the process.
+            // The driver thread would otherwise prevent the JVM from exiting.
             driver.close();
             throw failed;
         }

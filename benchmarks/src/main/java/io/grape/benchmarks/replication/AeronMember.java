@@ -24,16 +24,17 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ShutdownSignalBarrier;
 
 /**
- * One member process of Aeron Cluster with a service that answers each committed message with its number: shared driver, shared archive,
- * consensus module and service have a thread each, as in its samples for few cores.
+ * Runs one Aeron Cluster member with a service that acknowledges each committed message with its correlation id. The
+ * driver, archive, consensus module and service use one thread each, as in Aeron's samples for machines with few
+ * cores.
  *
- * <p>Arguments: member, the ports of all members with commas between them, directory, file sync level, idle strategy.
+ * <p>Arguments: member id, comma-separated ports of all members, data directory, file sync level, idle strategy.
  */
 final class AeronMember {
     static final int PORTS = 5;
     private static final String HOST = "localhost";
 
-    /** Of streams that carry no entries; their terms of 64 KiB are too short for long datagrams. */
+    /** MTU of the control streams, whose 64 KiB terms are too small for large datagrams. */
     private static final int CONTROL_MTU_LENGTH = 1408;
 
     private AeronMember() {}
@@ -118,7 +119,7 @@ final class AeronMember {
         return String.join("|", members);
     }
 
-    /** Returns where clients reach the members. */
+    /** Returns the ingress endpoints of all members. */
     static String ingress(List<Integer> ports) {
         List<String> endpoints = new ArrayList<>();
         for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
@@ -127,7 +128,10 @@ final class AeronMember {
         return String.join(",", endpoints);
     }
 
-    /** Sends back the first eight bytes of what was committed: our answers do not carry the entry either. */
+    /**
+     * Echoes only the first eight bytes of each committed message, because Grape's responses do not include the entry
+     * either.
+     */
     private static final class Acknowledge implements ClusteredService {
         private IdleStrategy idle;
 

@@ -9,17 +9,20 @@ import io.grape.transport.driver.IdleMode;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What ours and Aeron Cluster must have alike, since both stand on Aeron: the length of datagrams alone is worth a factor of two (docs/adr/0101). */
+/**
+ * Aeron settings shared by Grape and Aeron Cluster to keep the comparison fair. The MTU in particular has a large
+ * effect on results.
+ */
 final class AeronTuning {
     private AeronTuning() {}
 
-    /** Returns the options of the JVM of a member or client whose datagrams are to be no longer than so many bytes. */
+    /** Returns the JVM options for a member or client with the given MTU in bytes. */
     static List<String> jvmOptions(int mtuLength) {
         String mtu = "-D" + Configuration.MTU_LENGTH_PROP_NAME + "=" + mtuLength;
         return Stream.concat(ReplicationBenchmark.HEAP.stream(), Stream.of(mtu)).toList();
     }
 
-    /** Returns a driver for the peer, with our socket buffers and our window. */
+    /** Returns a media driver context for Aeron Cluster with the same socket buffers and receiver window as Grape. */
     static MediaDriver.Context driver(String directory, IdleMode idle) {
         return DriverHandle.withBuffers(new MediaDriver.Context(), DriverConfig.DEFAULT_SOCKET_BUFFER_LENGTH)
                 .aeronDirectoryName(directory)

@@ -7,28 +7,31 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
 /**
- * One cell as the client process prints it.
+ * The result of one trial, which the client process reports as a line of text.
  *
- * @param size      bytes of an entry
- * @param offer     how they were offered
- * @param perSecond committed entries a second
- * @param failed    entries that were not
- * @param conditions under which it was measured
- * @param latencyNs of the committed ones
+ * @param size entry size in bytes
+ * @param offer offered load
+ * @param perSecond committed entries per second
+ * @param failed number of entries that were not acknowledged
+ * @param conditions CPU usage during the trial
+ * @param latencyNs latencies of the committed entries
  */
 record CellLine(int size, Offer offer, double perSecond, long failed, Conditions conditions, Histogram latencyNs) {
     private static final String MARK = "CELL";
     private static final int FIELDS = 9;
 
     /**
-     * What else explains the figures of a cell.
+     * CPU usage during a trial.
      *
-     * @param stolenPercent of the processors' time meanwhile, which the host kept
-     * @param cpuSeconds    CPU time of the members and the client
+     * @param stolenPercent steal time as a percentage of all CPU time
+     * @param cpuSeconds CPU time of the members and the client
      */
     record Conditions(double stolenPercent, double cpuSeconds) {}
 
-    /** Returns the processor time of members and client for each committed entry, in microseconds; NaN if there was none. */
+    /**
+     * Returns the CPU time of the members and the client per committed entry, in microseconds, or NaN if none
+     * committed.
+     */
     double processorMicros() {
         long entries = latencyNs.getTotalCount();
         return entries == 0 ? Double.NaN : conditions.cpuSeconds() * 1e6 / entries;
@@ -70,7 +73,7 @@ record CellLine(int size, Offer offer, double perSecond, long failed, Conditions
                     Histogram.decodeFromCompressedByteBuffer(
                             ByteBuffer.wrap(Base64.getDecoder().decode(fields[8])), 0)));
         } catch (DataFormatException damaged) {
-            throw new IllegalArgumentException("a cell of the client cannot be read: " + line, damaged);
+            throw new IllegalArgumentException("malformed trial result from the client process: " + line, damaged);
         }
     }
 }

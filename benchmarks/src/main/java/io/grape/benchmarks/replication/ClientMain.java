@@ -17,9 +17,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The client process: connects, warms up, runs every cell of a {@link Load}, and prints a line for each.
+ * The client process. Connects, warms up, runs every trial of a {@link Load} and prints one result line per trial.
  *
- * <p>Arguments: grape or the name of a peer, where the members are, their process ids with commas between them, then the load.
+ * <p>Arguments: system name, member addresses, comma-separated member process ids, then the workload arguments.
  */
 final class ClientMain {
     private static final int WARM_UP_WINDOW = 64;
@@ -40,12 +40,12 @@ final class ClientMain {
     }
 
     /**
-     * Warms up and runs every cell; says each as a {@link CellLine}, and why entries failed if some did.
+     * Warms up and runs every trial, emitting a {@link CellLine} for each and the last error if any entries failed.
      *
      * @param used cumulative CPU seconds of the members and the client
      */
     static void run(Load load, LoadLoop loop, LogClient client, DoubleSupplier used, Consumer<String> lines) {
-        // What a size needs is made now: a request of another kind after the warm-up would undo much of it.
+        // Prepare every entry size up front: a new request type after the warm-up would cause deoptimization.
         load.sizes().forEach(client::entryBytes);
         for (double left = load.warmUpSeconds(); left > 0; left -= WARM_UP_PASS_SECONDS) {
             warmUpPass(load, loop, client, Math.min(left, WARM_UP_PASS_SECONDS));
@@ -63,16 +63,15 @@ final class ClientMain {
                 lines.accept(new CellLine(size, offer, cell.perSecond(), cell.failed(), conditions, cell.latencyNs())
                         .print());
                 if (cell.failed() > 0) {
-                    lines.accept(cell.failed() + " failed of " + size + " B, " + offer.title() + "; last: "
-                            + cell.failure());
+                    lines.accept(cell.failed() + " entries of " + size + " B failed at " + offer.title() + "; last error: " + cell.failure());
                 }
             }
         }
     }
 
     /**
-     * Half of the time in a closed loop, which gets code compiled soonest, and half in every cell: a path that is first taken in a cell has its
-     * callers compiled again there.
+     * Spends half of the time in a closed loop, which triggers JIT compilation fastest, and half running every trial,
+     * so that no code path is first taken during measurement.
      */
     private static void warmUpPass(Load load, LoadLoop loop, LogClient client, double seconds) {
         double halfOfASize = seconds / 2 / load.sizes().size();
@@ -100,7 +99,7 @@ final class ClientMain {
         };
     }
 
-    /** Returns the most entries a second of any window, after one more cell. */
+    /** Returns the highest closed-loop throughput so far, including the given trial. */
     private static double saturation(double before, Offer offer, Cell cell) {
         return offer.kind() == Offer.Kind.WINDOW ? Math.max(before, cell.perSecond()) : before;
     }
@@ -113,7 +112,7 @@ final class ClientMain {
         };
     }
 
-    /** Its class is compiled when it is wanted, see {@link LibraryContender}. */
+    /** Uses reflection because {@link LibraryContender} compiles the client class on demand. */
     private static LogClient client(RaftLibrary library, String endpoints, LoadLoop loop) {
         try {
             return Class.forName(library.clientClass())
@@ -121,7 +120,7 @@ final class ClientMain {
                     .getDeclaredConstructor(String.class, LogClient.Outcomes.class)
                     .newInstance(endpoints, loop);
         } catch (ReflectiveOperationException failed) {
-            throw new IllegalStateException("the client of " + library.title() + " cannot be made", failed);
+            throw new IllegalStateException("cannot create the " + library.title() + " client", failed);
         }
     }
 
@@ -137,7 +136,7 @@ final class ClientMain {
             }
             return seconds;
         } catch (IOException ex) {
-            throw new UncheckedIOException("A cluster member has exited. See its log for the cause.", ex);
+            throw new UncheckedIOException("a cluster member has exited; see its log for the cause", ex);
         }
     }
 }

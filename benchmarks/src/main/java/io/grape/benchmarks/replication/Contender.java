@@ -4,35 +4,35 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Three member processes that run; closing ends them. One thread. */
+/** A running cluster of three member processes. Closing it stops them. Not thread-safe. */
 interface Contender extends AutoCloseable {
-    /** How a contender is brought up. */
+    /** Starts a system under test. */
     interface Launch {
-        /** Returns the name in the table: program, version, durability. */
+        /** Returns the name shown in the report: product, version and durability setting. */
         String name();
 
-        /** Returns what {@code ClientMain} calls it. */
+        /** Returns the identifier that {@code ClientMain} uses to select a client. */
         String kind();
 
-        /** Returns the class path of its client. */
+        /** Returns the class path of the client process. */
         default String clientClassPath() {
             return System.getProperty("java.class.path");
         }
 
-        /** Returns what the JVM of its client needs besides the heap. */
+        /** Returns additional JVM options for the client process. */
         default List<String> clientOptions() {
             return List.of();
         }
 
         /**
-         * Starts the members on an empty directory; they may still be electing when this returns.
+         * Starts the members in an empty directory. May return before a leader is elected.
          *
-         * @throws IOException if they cannot be started
+         * @throws IOException if a member cannot be started
          */
         Contender start(Path directory) throws IOException;
     }
 
-    /** Returns where a client finds the members, in the contender's own way. */
+    /** Returns the member addresses in the format that the system's client expects. */
     String address();
 
     /** Returns the process ids of the members. */

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Three node processes of ours, started as an operator starts them. */
+/** A running Grape cluster of three node processes, started through the production entry point. */
 final class GrapeContender implements Contender {
     static final String NAME = "grape";
 
@@ -19,9 +19,10 @@ final class GrapeContender implements Contender {
     }
 
     /**
-     * Ours at a sync policy.
+     * Launches Grape with the given sync policy.
      *
-     * @param groups that share the entries; 1 is one log, as the peers have, and 0 one for each node, as it is by default
+     * @param groups number of data groups: 1 for a single log like the other systems, or 0 for the default of one per
+     *     node
      */
     record Ours(String policy, String idle, int mtuLength, int groups) implements Launch {
         @Override
@@ -41,7 +42,7 @@ final class GrapeContender implements Contender {
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");
                 String text = Files.readString(file).replace("cluster:\n", "cluster:\n  groups: " + groups + "\n");
-                // The peers replicate and answer, and so do ours: no graph is built.
+                // Disable indexing, because the other systems only replicate and acknowledge.
                 Files.writeString(file, text + "aeron:\n  idle: " + idle + "\nindex:\n  enabled: false\n");
             }
             cluster.startAll();

@@ -15,13 +15,13 @@ import java.util.Map;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 
 /**
- * Ours: an entry is an upsert of one point whose vector has that many bytes, through the whole write path. It is acknowledged
- * after commit and apply. The ids go round over a few thousand points, so that the collection stays small.
+ * Grape client. Sends each entry through the full write path as a single-point upsert whose vector has the entry
+ * size. Entries are acknowledged after commit and apply. Point ids wrap around to keep the collection small.
  */
 final class GrapeLogClient implements LogClient {
     static final int IDS = 8192;
 
-    /** The members may still be starting, on a busy machine. */
+    /** Long enough for the members to start on a busy machine. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(90);
 
     private final GrapeClient client;
@@ -35,7 +35,7 @@ final class GrapeLogClient implements LogClient {
     private PointBatch batch;
     private float[] vector;
 
-    /** Remembers which entry it is of; goes back to the queue with the outcome. */
+    /** Holds the correlation id of one in-flight entry and returns to the pool on completion. */
     private final class Reply implements WriteCallback {
         private volatile long correlation;
 

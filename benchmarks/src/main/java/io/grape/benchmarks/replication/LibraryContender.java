@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * Three member processes of a {@link RaftLibrary}. Its libraries are fetched and its member and client compiled when they are wanted, into a directory that
- * only its own processes have on their class path.
+ * A running cluster of three {@link RaftLibrary} member processes. Dependencies are fetched, and the member and
+ * client are compiled, on demand into a directory that only these processes have on their class path.
  */
 final class LibraryContender implements Contender {
     private final List<ChildJvm> members = new ArrayList<>();
@@ -27,10 +27,10 @@ final class LibraryContender implements Contender {
     }
 
     /**
-     * A library at a durability.
+     * Launches a Raft library with the given durability.
      *
-     * @param sync      whether a write of the log is forced
-     * @param libraries where its libraries and classes are kept
+     * @param sync whether log writes are synced to disk
+     * @param libraries directory for the library's jars and compiled classes
      */
     record Theirs(RaftLibrary library, boolean sync, Path libraries) implements Launch {
         @Override
@@ -106,7 +106,7 @@ final class LibraryContender implements Contender {
             int code = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
             if (code != 0) {
                 Files.delete(classes);
-                throw new IOException("the member and the client of " + library.title() + " do not compile");
+                throw new IOException("failed to compile the " + library.title() + " member and client");
             }
         }
     }

@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a client process is to do with one cluster.
+ * The workload that a client process runs against one cluster. Each combination of entry size and load level is one
+ * trial.
  *
- * @param sizes   bytes of an entry
- * @param rates   entries a second, open loop
- * @param windows entries in flight, closed loop
- * @param shares  percent of the most that any of the windows took, open loop
- * @param seconds of each cell, after a warm-up before the first one
- * @param warmUpSeconds  before the first cell
- * @param idle    backoff, yield or busy-spin, for members and client
- * @param mtuLength bytes of the longest datagram of those that use Aeron
+ * @param sizes entry sizes in bytes
+ * @param rates open-loop rates in entries per second
+ * @param windows closed-loop limits on entries in flight
+ * @param shares open-loop rates as percentages of the highest closed-loop throughput
+ * @param seconds duration of each trial
+ * @param warmUpSeconds duration of the warm-up before the first trial
+ * @param idle idle strategy of members and client: backoff, yield or busy-spin
+ * @param mtuLength MTU in bytes for the Aeron-based systems
  */
 public record Load(
         List<Integer> sizes,
@@ -27,9 +28,9 @@ public record Load(
         String idle,
         int mtuLength) {
     /**
-     * Copies the lists.
+     * Validates and copies the lists.
      *
-     * @throws IllegalArgumentException if there are shares and no window that tells of what
+     * @throws IllegalArgumentException if load percentages are given without a window
      */
     public Load {
         sizes = List.copyOf(sizes);
@@ -37,11 +38,14 @@ public record Load(
         windows = List.copyOf(windows);
         shares = List.copyOf(shares);
         if (windows.isEmpty() && !shares.isEmpty()) {
-            throw new IllegalArgumentException("shares of saturation need a window that finds it");
+            throw new IllegalArgumentException("load percentages require at least one window to measure saturation throughput");
         }
     }
 
-    /** Returns the cells of one size, in the order in which they are run: shares after the windows. */
+    /**
+     * Returns the load levels in execution order. Percentages come last because they depend on the closed-loop
+     * results.
+     */
     List<Offer> offers() {
         List<Offer> offers = new ArrayList<>();
         rates.forEach(rate -> offers.add(new Offer(Offer.Kind.RATE, rate)));
@@ -50,7 +54,7 @@ public record Load(
         return offers;
     }
 
-    /** Returns how long the warm-up and all cells take at most, without connecting. */
+    /** Returns the planned duration of the warm-up and all trials, excluding connection time. */
     double totalSeconds() {
         return warmUpSeconds + sizes.size() * offers().size() * seconds;
     }

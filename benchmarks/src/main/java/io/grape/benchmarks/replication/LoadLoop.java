@@ -7,14 +7,15 @@ import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Offers entries and notes how long each took.
+ * Sends entries to a replicated log and records their commit latency.
  *
- * <p>At a rate the loop is open: each entry has an intended time, and its latency counts from then, whether it could be sent at
- * that time or not, so that a stall is charged to every entry that it delayed. With a window the loop is closed: that many entries
- * are in flight, and latency counts from the offer. Sends on one thread; outcomes come on one, the same or another.
+ * <p>In an open loop, latency is measured from each entry's scheduled send time, which avoids coordinated omission.
+ * In a closed loop, a fixed number of entries is in flight and latency is measured from the first offer.
+ *
+ * <p>One thread sends. Completions must arrive on a single thread, which may be the sender.
  */
 final class LoadLoop implements LogClient.Outcomes {
-    /** More than can be in flight or late. */
+    /** Exceeds the number of entries that can be outstanding. */
     private static final int PLACES = 1 << 20;
 
     private static final long HIGHEST_NS = TimeUnit.MINUTES.toNanos(2);
@@ -32,12 +33,12 @@ final class LoadLoop implements LogClient.Outcomes {
     private long next;
 
     /**
-     * What one cell of the table came to.
+     * Statistics of one trial.
      *
-     * @param latencyNs  of each committed entry
-     * @param perSecond  committed entries a second, from the first intended time to the last outcome
-     * @param failed     entries that were refused or not answered
-     * @param failure    what the last of them was told
+     * @param latencyNs latencies of the committed entries
+     * @param perSecond committed entries per second, from the start of the trial to the last commit
+     * @param failed number of entries that were rejected, timed out or never sent
+     * @param failure most recent error message
      */
     record Cell(Histogram latencyNs, double perSecond, long failed, String failure) {}
 
@@ -45,7 +46,12 @@ final class LoadLoop implements LogClient.Outcomes {
         this(idle, DRAIN_NS);
     }
 
-    /** @param drainNs how long a cell waits in its end for what is not answered, and how late an entry may be sent */
+    /**
+     * Creates a generator with a custom timeout.
+     *
+     * @param drainNs maximum wait for outstanding responses at the end of a trial, and maximum delay in sending an
+     *     entry
+     */
     LoadLoop(IdleStrategy idle, long drainNs) {
         this.idle = idle;
         this.drainNs = drainNs;
@@ -54,7 +60,8 @@ final class LoadLoop implements LogClient.Outcomes {
     @Override
     public void committed(long correlation) {
         long nowNs = System.nanoTime();
-        // What a cell gave up waiting for was counted there: here it would be one place more in the window, for good.
+        // Ignore late responses from earlier trials. They already counted as failures and would permanently widen the
+        // window.
         if (correlation >= countedFrom) {
             latencyNs.recordValue(Math.min(HIGHEST_NS, Math.max(0, nowNs - startedNs.get(place(correlation)))));
             lastDoneNs = nowNs;
@@ -75,7 +82,10 @@ final class LoadLoop implements LogClient.Outcomes {
         return (int) (correlation & (PLACES - 1));
     }
 
-    /** Sends at a fixed rate for so long; if the client falls too far behind, the rest is not sent and counts as failed. */
+    /**
+     * Sends at a fixed rate for the given duration. If the client falls too far behind, the remaining entries count
+     * as failed.
+     */
     Cell atRate(LogClient client, int perSecond, double seconds) {
         begin();
         long intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -90,13 +100,13 @@ final class LoadLoop implements LogClient.Outcomes {
                 Cell sent = end(client, beginNs);
                 long unsent = count - i;
                 return new Cell(
-                        sent.latencyNs(), sent.perSecond(), sent.failed() + unsent, unsent + " were never sent");
+                        sent.latencyNs(), sent.perSecond(), sent.failed() + unsent, unsent + " entries were never sent");
             }
         }
         return end(client, beginNs);
     }
 
-    /** Keeps so many entries in flight for so long. */
+    /** Keeps {@code window} entries in flight for the given duration. */
     Cell withWindow(LogClient client, int window, double seconds) {
         begin();
         long beginNs = System.nanoTime();
@@ -120,7 +130,7 @@ final class LoadLoop implements LogClient.Outcomes {
         failure = "";
     }
 
-    /** Returns whether the client took the entry before it was too late. */
+    /** Returns whether the client accepted the entry before the timeout. */
     private boolean send(LogClient client, long startNs) {
         startedNs.set(place(next), startNs);
         while (!client.offer(next)) {
@@ -142,7 +152,7 @@ final class LoadLoop implements LogClient.Outcomes {
         long missing = next - done.get();
         if (missing > 0) {
             failed.addAndGet(missing);
-            failure = missing + " were never answered";
+            failure = missing + " entries timed out";
         }
         long elapsedNs = Math.max(1, lastDoneNs - beginNs);
         return new Cell(latencyNs.copy(), (sent - failed.get()) * 1e9 / elapsedNs, failed.get(), failure);

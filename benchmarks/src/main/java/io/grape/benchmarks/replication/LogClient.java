@@ -1,28 +1,33 @@
 package io.grape.benchmarks.replication;
 
-/** A client of a replicated log. Offers and polls come from one thread; outcomes may come from another one, always the same. */
+/**
+ * A client of a replicated log. One thread offers and polls. Listener callbacks run on a single thread, which may be
+ * a different one.
+ */
 interface LogClient extends AutoCloseable {
-    /** Hears the outcome of each entry once. */
+    /** Receives exactly one callback per entry. */
     interface Outcomes {
-        /** The entry is committed. */
+        /** Called when the entry has committed. */
         void committed(long correlation);
 
-        /** The entry was refused, or nothing is known of it. */
+        /** Called when the entry was rejected or its outcome is unknown. */
         void failed(long correlation, String why);
     }
 
-    /** Sets how long the entries are from now on, in bytes; nothing is in flight. */
+    /** Sets the size of subsequent entries. Must be called with no entries in flight. */
     void entryBytes(int bytes);
 
     /**
-     * Offers an entry.
+     * Tries to send an entry without blocking.
      *
-     * @param correlation names it to {@link Outcomes}
-     * @return false if it was not taken for now
+     * @param correlation id passed back to the {@link Outcomes}
+     * @return false under backpressure, in which case the caller may retry
      */
     boolean offer(long correlation);
 
-    /** Looks for outcomes, if they come on this thread; returns how many there were. */
+    /**
+     * Delivers pending completions and returns their number. Returns 0 if the client delivers them on its own thread.
+     */
     int poll();
 
     @Override

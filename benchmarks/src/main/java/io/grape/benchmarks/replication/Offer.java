@@ -1,22 +1,22 @@
 package io.grape.benchmarks.replication;
 
 /**
- * How entries are offered in one cell of the table.
+ * The load offered during one trial.
  *
- * @param amount in the unit of its kind
+ * @param amount rate, window size or percentage, depending on the kind
  */
 record Offer(Kind kind, int amount) {
-    /** What an amount means. */
+    /** Determines the unit of the amount. */
     enum Kind {
-        /** Entries a second, open loop. */
+        /** Entries per second, open loop. */
         RATE,
         /** Entries in flight, closed loop. */
         WINDOW,
-        /** Open loop, at so many percent of the most that the same processes took with any window: a rate of each contender's own. */
+        /** Percentage of the highest closed-loop throughput measured on the same cluster, open loop. */
         SHARE
     }
 
-    /** Returns what a table calls it. */
+    /** Returns the label used in reports. */
     String title() {
         return switch (kind) {
             case RATE -> amount + "/s";

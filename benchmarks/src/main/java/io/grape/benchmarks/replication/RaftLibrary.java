@@ -5,18 +5,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A peer whose libraries are on no class path of ours. Each has a directory beside {@code benchmarks/src/main/java} with a POM, a member
- * (arguments: its endpoint, those of all, a directory, whether it forces) and a {@link LogClient} (made of the endpoints and who hears outcomes).
+ * A third-party Raft library that is not a dependency of the build.
+ *
+ * <p>Each has a directory next to {@code benchmarks/src/main/java} with a POM, a member main class (arguments: local
+ * endpoint, all endpoints, data directory, whether to fsync) and a {@link LogClient} whose constructor takes the
+ * endpoints and a listener.
  */
 enum RaftLibrary {
-    /** With its log in RocksDB, over Bolt. Its serialisation looks into the JDK's classes. */
+    /** Uses a RocksDB log and Bolt RPC. Its serialization needs reflective access to JDK classes. */
     SOFA_JRAFT(
             "sofa-jraft",
             "SOFAJRaft 1.4.1",
             "jraft",
             "Jraft",
             List.of("lang", "util", "nio", "math", "util.concurrent")),
-    /** With its segmented log, over gRPC. */
+    /** Uses a segmented log and gRPC. */
     RATIS("ratis", "Apache Ratis 3.3.0", "ratis", "Ratis", List.of());
 
     private final String option;
@@ -24,7 +27,7 @@ enum RaftLibrary {
     private final String directory;
     private final String classPrefix;
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by Stream.toList
+    @SuppressWarnings("ImmutableEnumChecker") // Stream.toList returns an unmodifiable list
     private final List<String> jvmOptions;
 
     RaftLibrary(String option, String title, String directory, String classPrefix, List<String> openedPackages) {
@@ -37,24 +40,24 @@ enum RaftLibrary {
                 .toList();
     }
 
-    /** Returns the one that {@code --peers} calls so. */
+    /** Returns the library with the given {@code --peers} value, if any. */
     static Optional<RaftLibrary> named(String option) {
         return Arrays.stream(values())
                 .filter(library -> library.option.equals(option))
                 .findFirst();
     }
 
-    /** Returns what {@code --peers} calls it. */
+    /** Returns the {@code --peers} value that selects this library. */
     String option() {
         return option;
     }
 
-    /** Returns its name and version. */
+    /** Returns the product name and version. */
     String title() {
         return title;
     }
 
-    /** Returns the name of the directory of its sources. */
+    /** Returns the name of the source directory. */
     String directory() {
         return directory;
     }
@@ -67,7 +70,7 @@ enum RaftLibrary {
         return classPrefix + "LogClient";
     }
 
-    /** Returns what its members and its client need besides the heap. */
+    /** Returns additional JVM options for the members and the client. */
     List<String> jvmOptions() {
         return jvmOptions;
     }

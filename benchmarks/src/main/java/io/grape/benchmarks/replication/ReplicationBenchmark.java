@@ -20,16 +20,18 @@ import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /**
- * Runs contenders in turns, A B A B, each round with new processes on empty directories, and makes one report for each size of
- * entries. A figure is the median of the rounds; the pictures are of all rounds together.
+ * Compares replication throughput and latency across systems, producing one report per entry size.
+ *
+ * <p>Rounds are interleaved (A B A B), and each uses new processes and empty directories. Tables show the median
+ * across rounds; charts merge the histograms of all rounds.
  */
 public final class ReplicationBenchmark {
-    /** The names of all peers, with commas between them. */
+    /** Comma-separated names of the systems that Grape can be compared with. */
     public static final String PEERS = "aeron-cluster,sofa-jraft,ratis";
 
     static final int MEMBERS = 3;
 
-    /** The same small heap for every member; what is large lies outside of it. */
+    /** All members use the same small heap, because bulk data is stored off-heap. */
     static final List<String> HEAP = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
     private static final Duration CONNECTING = Duration.ofMinutes(2);
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99};
@@ -41,8 +43,8 @@ public final class ReplicationBenchmark {
             Column.lower("p99.99 us", 0),
             Column.lower("max ms", 1),
             Column.lower("not acknowledged", 0),
-            Column.lower("processor us an entry", 1),
-            new Column("kept by the host %", 1));
+            Column.lower("CPU us/entry", 1),
+            new Column("CPU steal %", 1));
 
     private record Key(Contender.Launch contender, int size, Offer offer) {
         String row() {
@@ -64,14 +66,14 @@ public final class ReplicationBenchmark {
     }
 
     /**
-     * Runs everything.
+     * Runs the benchmark.
      *
-     * @param directory  on the disk to measure; what is made there is removed
-     * @param policy     force or none
-     * @param peers      beside ours, of {@link #PEERS}
-     * @param groups     of ours
-     * @return by the names of their files: a report for each size
-     * @throws IOException if a process fails; with what it printed last
+     * @param directory working directory on the disk under test; files created in it are deleted afterwards
+     * @param policy sync policy: force or none
+     * @param peers systems to compare Grape with, from {@link #PEERS}
+     * @param groups number of Grape data groups, or 0 for one per node
+     * @return one report per entry size, keyed by file name
+     * @throws IOException if a process fails; the message includes its last output
      */
     public static Map<String, Report> run(
             Path directory, String policy, List<String> peers, int groups, Load load, int rounds) throws IOException {
@@ -100,7 +102,7 @@ public final class ReplicationBenchmark {
             return new AeronContender.Theirs(forces ? 1 : 0, load.idle(), load.mtuLength());
         }
         RaftLibrary library = RaftLibrary.named(name)
-                .orElseThrow(() -> new IOException("no peer '" + name + "'; there are " + PEERS));
+                .orElseThrow(() -> new IOException("unknown system '" + name + "'; expected one of " + PEERS));
         return new LibraryContender.Theirs(library, forces, directory.resolveSibling("peer-" + library.directory()));
     }
 
@@ -137,27 +139,25 @@ public final class ReplicationBenchmark {
         Report report = new Report("Replication, entries of " + size + " B, durability " + policy, COLUMNS)
                 .facts(machine)
                 .fact("members", MEMBERS + " processes and one client process, loopback")
-                .fact("idle strategy", load.idle() + ", of members and clients alike")
+                .fact("idle strategy", load.idle() + ", for both members and clients")
                 .fact(
                         "datagrams",
-                        "up to " + load.mtuLength()
-                                + " B for ours and Aeron Cluster, with the same socket buffers and window")
-                .fact("rates", "open loop; latency counts from the intended time")
-                .fact("windows", "closed loop; that many entries in flight")
+                        "up to " + load.mtuLength() + " B for Grape and Aeron Cluster, with the same socket buffers and window")
+                .fact("rates", "open loop; latency measured from the scheduled send time")
+                .fact("windows", "closed loop; number of entries in flight")
                 .fact(
                         "saturation",
-                        "the most that a contender took with any window in that round; open loop at a share of it")
-                .fact("rounds", rounds + " in turns, " + load.seconds() + " s a cell, new processes each")
-                .fact("groups of ours", groups == 0 ? "one for each node" : Integer.toString(groups))
+                        "a system's highest closed-loop throughput in the round; percentages of it run open loop")
+                .fact("rounds", rounds + " interleaved, " + load.seconds() + " s per trial, new processes in each round")
+                .fact("Grape groups", groups == 0 ? "one per node" : Integer.toString(groups))
                 .fact(
                         "ours",
-                        "an upsert of one vector of that many bytes, answered after commit and apply; no graph is built")
-                .fact("Aeron Cluster", "a message of that many bytes, answered with 8 by the clustered service")
+                        "upsert of one vector of the entry size, acknowledged after commit and apply; no indexing")
+                .fact("Aeron Cluster", "message of the entry size, acknowledged with 8 bytes by the clustered service")
                 .fact(
                         "SOFAJRaft, Apache Ratis",
-                        "an entry of that many bytes over its own RPC, answered by a state machine that does nothing;"
-                                + " its threads wait as they do by default")
-                .fact("processor time", "of the three members and the client, in the kernel and outside of it")
+                        "entry sent over the library's RPC, acknowledged by a no-op state machine;" + " default wait strategies")
+                .fact("processor time", "user and system time of the three members and the client")
                 .fact("warm-up", load.warmUpSeconds() + " s");
         List<LineChart.Series> latencies = new ArrayList<>();
         cells.forEach((key, lines) -> {
@@ -173,7 +173,7 @@ public final class ReplicationBenchmark {
         report.chart(new LineChart(
                 "Commit round trip, " + size + " B, " + policy,
                 Axis.percentiles(),
-                Axis.logarithmic("us from the intended time"),
+                Axis.logarithmic("latency from scheduled time (us)"),
                 latencies));
         return report;
     }

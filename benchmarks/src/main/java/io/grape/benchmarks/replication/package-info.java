@@ -1,9 +1,10 @@
 /**
- * Replication beside peers: an entry of opaque bytes is offered by one client process to three member processes and counts when
- * its commit is acknowledged. Contenders take turns on the same machine, at the same durability and with the same idle strategy.
+ * Compares Grape's replication with other Raft implementations. One client process sends opaque entries to three
+ * member processes, and an entry counts once its commit is acknowledged. The systems run alternately on the same
+ * machine with the same durability and, where configurable, the same idle strategy.
  *
- * <p>{@code ReplicationBenchmark} starts members and clients; {@code ClientMain} is the client process; {@code LoadLoop} is what
- * all contenders have in common.
+ * <p>Start with {@code ReplicationBenchmark}, which launches the processes. {@code ClientMain} is the client process,
+ * and {@code LoadLoop} generates the load for every system.
  */
 @NullMarked
 package io.grape.benchmarks.replication;

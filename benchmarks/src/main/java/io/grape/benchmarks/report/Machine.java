@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Where a benchmark ran. The load average of the minute before is part of it: a figure of a busy machine is another figure.
+ * Describes the machine that runs a benchmark. Includes the one-minute load average, because background load affects
+ * results.
  */
 public final class Machine {
     private Machine() {}
@@ -18,7 +19,7 @@ public final class Machine {
     /**
      * Describes this machine and JVM.
      *
-     * @param directory on the disk that matters to the benchmark
+     * @param directory a directory on the disk under test
      * @throws IOException if the directory does not exist
      */
     public static Map<String, String> describe(Path directory) throws IOException {
@@ -40,7 +41,7 @@ public final class Machine {
         return load < 0 ? "not known" : String.format(Locale.ROOT, "%.2f", load);
     }
 
-    /** With its widest vector instructions: kernels and peers are other programs where these differ. */
+    /** Returns the CPU model and its widest SIMD extension, which determines the distance kernels in use. */
     private static String processorName() throws IOException {
         Path info = Path.of("/proc/cpuinfo");
         if (!Files.isReadable(info)) {

@@ -17,7 +17,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** One benchmark's table: rows with a name and a figure for each column. One thread. */
+/** The results of one benchmark: a table of named rows, with metadata and charts. Not thread-safe. */
 public final class Report {
     private final String title;
     private final List<Column> columns;
@@ -25,33 +25,33 @@ public final class Report {
     private final List<Row> rows = new ArrayList<>();
     private final List<LineChart> charts = new ArrayList<>();
 
-    /** Which figures of a column are the good ones. */
+    /** The direction in which a column's values improve. */
     public enum Better {
         LOWER,
         HIGHER,
-        /** Neither: the figure describes, it does not judge. */
+        /** The value is informational and never counts as a regression. */
         NEITHER
     }
 
     /**
-     * A column.
+     * A numeric column.
      *
-     * @param name     with its unit
-     * @param decimals digits after the point in the table; the JSON file has them all
-     * @param better   what a comparison of two runs calls a regression
+     * @param name column heading, including the unit
+     * @param decimals decimal places in the printed table; the JSON file keeps full precision
+     * @param better direction of improvement, used to detect regressions
      */
     public record Column(String name, int decimals, Better better) {
-        /** A column that describes. */
+        /** Creates an informational column. */
         public Column(String name, int decimals) {
             this(name, decimals, Better.NEITHER);
         }
 
-        /** A column of which less is better: times, bytes. */
+        /** Creates a column in which lower values are better, such as latency or size. */
         public static Column lower(String name, int decimals) {
             return new Column(name, decimals, Better.LOWER);
         }
 
-        /** A column of which more is better: rates. */
+        /** Creates a column in which higher values are better, such as throughput. */
         public static Column higher(String name, int decimals) {
             return new Column(name, decimals, Better.HIGHER);
         }
@@ -61,43 +61,44 @@ public final class Report {
     }
 
     /**
-     * @param title   what was measured
-     * @param columns of figures, after the first one, which holds the names of the rows; no two of one name, or the JSON file would have
-     *     the last one only
+     * Creates an empty report.
+     *
+     * @param title report heading
+     * @param columns numeric columns that follow the row name; names must be unique because they are JSON keys
      */
     public Report(String title, List<Column> columns) {
         this.title = title;
         this.columns = List.copyOf(columns);
         if (columns.stream().map(Column::name).distinct().count() < columns.size()) {
-            throw new IllegalArgumentException("two columns have one name: " + columns);
+            throw new IllegalArgumentException("duplicate column name in " + columns);
         }
     }
 
-    /** Notes something that the figures depend on: sizes, policy, versions. */
+    /** Records a condition that affects the results, such as a data size, policy or version. */
     public Report fact(String name, String value) {
         facts.put(name, value);
         return this;
     }
 
-    /** Notes several of them. */
+    /** Records several metadata entries. */
     public Report facts(Map<String, String> more) {
         facts.putAll(more);
         return this;
     }
 
-    /** Adds a row; NaN stands for a figure that this row does not have. */
+    /** Adds a row. NaN denotes a missing value. */
     public void row(String name, double... figures) {
         if (figures.length != columns.size()) {
-            throw new IllegalArgumentException(figures.length + " figures for " + columns.size() + " columns");
+            throw new IllegalArgumentException("row has " + figures.length + " values for " + columns.size() + " columns");
         }
         rows.add(new Row(name, DoubleStream.of(figures).boxed().toList(), List.of()));
     }
 
     /**
-     * Adds a row of several rounds: the table has each column's median, the JSON file each round, so that a comparison knows the
-     * noise.
+     * Adds a row measured over several rounds. The table shows each column's median and range. The JSON file keeps
+     * every round, so that comparisons can estimate noise.
      *
-     * @param rounds the figures of each round; NaN stands for a figure that a round does not have
+     * @param rounds the values of each round; NaN denotes a missing value
      */
     public void rounds(String name, List<double[]> rounds) {
         double[] medians = new double[columns.size()];
@@ -115,7 +116,7 @@ public final class Report {
         rows.set(rows.size() - 1, new Row(name, rows.getLast().figures(), spread));
     }
 
-    /** Returns the median: of an even number the mean of the middle two, NaN of none. */
+    /** Returns the median, averaging the middle two of an even number of values, or NaN if there are none. */
     public static double median(double... figures) {
         double[] sorted = DoubleStream.of(figures).sorted().toArray();
         int middle = sorted.length / 2;
@@ -125,16 +126,16 @@ public final class Report {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** Adds a picture. */
+    /** Adds a chart. */
     public void chart(LineChart chart) {
         charts.add(chart);
     }
 
     /**
-     * Writes the pictures as {@code NAME-0.svg}, {@code NAME-1.svg} and so on.
+     * Writes the charts as {@code NAME-0.svg}, {@code NAME-1.svg} and so on.
      *
-     * @return the files
-     * @throws IOException if one cannot be written
+     * @return the files written
+     * @throws IOException if a file cannot be written
      */
     public List<Path> writeCharts(Path directory, String name) throws IOException {
         List<Path> files = new ArrayList<>();
@@ -146,7 +147,7 @@ public final class Report {
         return files;
     }
 
-    /** Prints the facts and the table, in Markdown. */
+    /** Prints the metadata and the table as Markdown. */
     public void print(PrintWriter out) {
         out.println("## " + title);
         out.println();
@@ -185,7 +186,7 @@ public final class Report {
     }
 
     /**
-     * Writes everything as one JSON object: title, facts, columns, rows with their rounds.
+     * Writes the title, metadata, columns and rows, including per-round values, as one JSON object.
      *
      * @throws IOException if the file cannot be written
      */

@@ -7,19 +7,22 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * For how long the processors of a virtual machine had work and its host ran something else, since the machine was started ("steal" in
- * {@code proc_stat(5)}). Nothing inside shows it otherwise, and a few per cent of it decide a 99th percentile.
+ * CPU steal time since boot: time during which a virtual CPU was runnable but the hypervisor ran something else. See
+ * {@code proc_stat(5)}. A few percent of steal time can dominate p99 latency.
  *
- * @param stolenTicks of all processors
- * @param allTicks    whatever they did; 0 where the system does not tell
+ * @param stolenTicks steal time summed over all CPUs
+ * @param allTicks time in all states summed over all CPUs, or 0 if unavailable
  */
 public record StolenTime(long stolenTicks, long allTicks) {
     private static final Path COUNTS = Path.of("/proc/stat");
 
-    /** User, nice, system, idle, iowait, irq, softirq, steal; those behind are counted in the first two as well. */
+    /**
+     * User, nice, system, idle, iowait, irq, softirq and steal. The guest fields that follow are already included in
+     * user and nice.
+     */
     private static final int KINDS = 8;
 
-    /** Reads it. */
+    /** Reads the current counters. */
     public static StolenTime now() {
         try {
             return Files.isReadable(COUNTS) ? of(Files.readAllLines(COUNTS).getFirst()) : new StolenTime(0, 0);
@@ -37,7 +40,7 @@ public record StolenTime(long stolenTicks, long allTicks) {
         return new StolenTime(ticks[KINDS - 1], Arrays.stream(ticks).sum());
     }
 
-    /** Returns its share of all time since an earlier reading, per cent; NaN if none was counted. */
+    /** Returns steal time as a percentage of all CPU time since an earlier reading, or NaN if no ticks have elapsed. */
     public double percentSince(StolenTime before) {
         return 100.0 * (stolenTicks - before.stolenTicks) / (allTicks - before.allTicks);
     }

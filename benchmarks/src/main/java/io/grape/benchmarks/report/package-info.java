@@ -1,7 +1,7 @@
 /**
- * What a benchmark leaves behind: a table for people, a JSON file for programs, and the machine that it ran on.
+ * Benchmark reports: Markdown tables, JSON result files and a description of the machine.
  *
- * <p>One thread. Knows nothing of what is measured.
+ * <p>Independent of any particular benchmark. Not thread-safe.
  */
 @NullMarked
 package io.grape.benchmarks.report;

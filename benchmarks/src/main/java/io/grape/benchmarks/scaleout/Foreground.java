@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * The users: searches and writes of one new point each, both on a schedule. A thread for either; the ids of acknowledged points are kept, to
- * be looked for in the end.
+ * Open-loop searches and single-point inserts, each on its own thread. Records acknowledged ids for the final data
+ * loss check.
  */
 final class Foreground {
     private static final int K = 10;
@@ -27,23 +27,25 @@ final class Foreground {
     private final ConcurrentSkipListSet<Long> acknowledged = new ConcurrentSkipListSet<>();
 
     /**
-     * What users saw in a stretch of time.
+     * Client-side results of one phase.
      *
-     * @param searches that they made
-     * @param writes   that they made
+     * @param searches search results
+     * @param writes write results
      */
     record Seen(Outcome searches, Outcome writes) {
-        /** In no time. */
+        /** The result of an empty phase. */
         static final Seen NOTHING = new Seen(Outcome.NONE, Outcome.NONE);
 
-        /** Returns what they saw in two stretches one after the other. */
+        /** Returns the combined result of this phase and the following one. */
         Seen plus(Seen next) {
             return new Seen(searches.plus(next.searches), writes.plus(next.writes));
         }
     }
 
     /**
-     * @param firstId of the points that are written; the ones below are there already
+     * Creates a workload.
+     *
+     * @param firstId first point id to insert; lower ids are preloaded
      */
     Foreground(
             GrapeClient client, CollectionInfo collection, long firstId, int searchesPerSecond, int writesPerSecond) {
@@ -62,7 +64,7 @@ final class Foreground {
                 .thenAccept(result -> acknowledged.add(id));
     }
 
-    /** Returns the vector of a number: the same for the same number, so that it need not be kept. */
+    /** Generates a vector deterministically from a number, so that vectors need not be stored. */
     float[] vector(long number) {
         SplittableRandom random = new SplittableRandom(number);
         float[] vector = new float[collection.dimension()];
@@ -72,7 +74,7 @@ final class Foreground {
         return vector;
     }
 
-    /** Uses the cluster until told otherwise. */
+    /** Runs searches and writes until the condition becomes true. */
     Seen until(BooleanSupplier ended) {
         AtomicReference<Outcome> written = new AtomicReference<>();
         AtomicBoolean stop = new AtomicBoolean();
@@ -89,7 +91,7 @@ final class Foreground {
         return new Seen(searched, written.get());
     }
 
-    /** Returns the ids of the points that were acknowledged, ascending. */
+    /** Returns the ids of all acknowledged points in ascending order. */
     long[] acknowledged() {
         return acknowledged.stream().mapToLong(Long::longValue).toArray();
     }

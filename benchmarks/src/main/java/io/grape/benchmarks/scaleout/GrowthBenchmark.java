@@ -32,8 +32,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three node processes become five and three again, under searches and writes, and one is killed in the middle of either. Replicas move, groups
- * are founded and retired, shards are handed over. In the end every acknowledged point is looked for.
+ * Scales a cluster from three nodes to five and back under search and write load, killing one node during each
+ * transition.
+ *
+ * <p>This exercises replica moves, group creation and retirement, and shard migration. At the end, the benchmark
+ * verifies that every acknowledged point is present.
  */
 public final class GrowthBenchmark {
     private static final int FIRST = 3;
@@ -55,7 +58,7 @@ public final class GrowthBenchmark {
             Column.lower("write p99 / before", 2),
             Column.lower("writes not acknowledged", 0),
             Column.lower("seconds", 1),
-            new Column("kept by the host %", 1));
+            new Column("CPU steal %", 1));
     private static final List<Column> MOVED = List.of(
             new Column("MiB", 1),
             Column.higher("MiB/s", 1),
@@ -74,13 +77,13 @@ public final class GrowthBenchmark {
     private @Nullable Seen before;
 
     /**
-     * How much of it.
+     * Benchmark parameters.
      *
-     * @param points   that are there before
-     * @param shards   of the cluster; two fifths of them move, twice
-     * @param searches a second
-     * @param writes   a second, of one point
-     * @param seconds  of the phases before and after
+     * @param points number of preloaded points
+     * @param shards number of shards; two fifths of them migrate in each direction
+     * @param searches searches per second
+     * @param writes single-point writes per second
+     * @param seconds duration of each steady-state phase
      */
     public record Settings(int points, int shards, int searches, int writes, double seconds) {}
 
@@ -90,25 +93,24 @@ public final class GrowthBenchmark {
         this.cluster = cluster;
         this.data = new MovedData(cluster);
         this.progress = progress;
-        this.users = new Report("A cluster that grows from 3 nodes to 5 and shrinks again: what its users see", COLUMNS)
+        this.users = new Report("Scaling from 3 nodes to 5 and back: client throughput and latency", COLUMNS)
                 .facts(Machine.describe(home))
-                .fact("nodes", "processes on this machine, policy force, " + REPLICAS + " replicas of each group")
+                .fact("nodes", "processes on this machine, sync policy force, " + REPLICAS + " replicas per group")
                 .fact("shards", Integer.toString(settings.shards()))
                 .fact(
                         "points",
-                        settings.points() + " of " + DIMENSION
-                                + " components before, Euclidean, drawn by their numbers")
+                        settings.points() + " preloaded random vectors, " + DIMENSION + " dimensions, Euclidean")
                 .fact(
                         "users",
-                        "open loop, latency from the intended time; searches linearizable, k 10, writes of one point");
-        this.moved = new Report("The same, what was moved", MOVED).facts(Machine.describe(home));
+                        "open loop, latency from the scheduled time; linearizable searches, k 10; single-point writes");
+        this.moved = new Report("Scaling from 3 nodes to 5 and back: data transferred", MOVED).facts(Machine.describe(home));
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
-     * @return what users saw, then what was moved
+     * @param directory working directory on the disk under test; deleted afterwards
+     * @return the client latency report followed by the data transfer report
      * @throws IOException if a process fails
      */
     public static List<Report> run(Path directory, Settings settings, PrintWriter progress) throws IOException {
@@ -135,10 +137,10 @@ public final class GrowthBenchmark {
             Foreground foreground =
                     new Foreground(client, collection, settings.points(), settings.searches(), settings.writes());
             BenchCluster.load(client, collection, settings.points(), foreground::vector);
-            cluster.awaitLinked(PATIENCE); // or the phase before, which the others are compared with, would be slower
+            cluster.awaitLinked(PATIENCE); // indexing would slow down the baseline phase
             var _ = data.look();
-            say("points are there; the phase before begins");
-            stretch(foreground, settings.seconds() / 2); // warms up
+            say("Points loaded; starting the baseline phase");
+            stretch(foreground, settings.seconds() / 2); // warm-up
             row("before", stretch(foreground, settings.seconds()));
             change(
                     "3 to 5 nodes",
@@ -146,8 +148,8 @@ public final class GrowthBenchmark {
                     operator,
                     List.of(
                             new Step("nodes 4 and 5 join", this::join),
-                            new Step("node 2 is killed, replicas move on", this::killTheSecond),
-                            new Step("shards are spread", this::spread)));
+                            new Step("node 2 killed during replica moves", this::killTheSecond),
+                            new Step("shard rebalance", this::spread)));
             row("5 nodes", stretch(foreground, settings.seconds()));
             change(
                     "5 to 3 nodes",
@@ -155,9 +157,9 @@ public final class GrowthBenchmark {
                     operator,
                     List.of(
                             new Step("nodes 4 and 5 are drained", this::drain),
-                            new Step("node 1 is killed, the drain goes on", this::killTheFirst),
+                            new Step("node 1 killed during drain", this::killTheFirst),
                             new Step("nodes 4 and 5 leave", this::leave),
-                            new Step("their groups hand their shards on", this::retire)));
+                            new Step("shards migrate off retired groups", this::retire)));
             row("after", stretch(foreground, settings.seconds()));
             check(client, collection, foreground);
         }
@@ -168,12 +170,12 @@ public final class GrowthBenchmark {
         return foreground.until(() -> System.nanoTime() - endNs >= 0);
     }
 
-    /** What an operator does while users go on. */
+    /** An admin operation that runs concurrently with the client workload. */
     private interface Action {
         void run(GrapeClient operator) throws IOException;
     }
 
-    /** A part of a change, with a row of its own. */
+    /** One step of a resize, reported as its own row. */
     private record Step(String name, Action action) {}
 
     private void change(String name, Foreground foreground, GrapeClient operator, List<Step> steps) throws IOException {
@@ -183,11 +185,11 @@ public final class GrowthBenchmark {
             row(step.name(), seen);
             all = all.plus(seen);
         }
-        row(name + ", all of it", all);
+        row(name + ", total", all);
     }
 
     private Seen step(Step step, Foreground foreground, GrapeClient operator) throws IOException {
-        say("phase: " + step.name());
+        say("Phase: " + step.name());
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Thread thread = new Thread(
                 () -> {
@@ -195,8 +197,8 @@ public final class GrowthBenchmark {
                         long beginNs = System.nanoTime();
                         step.action().run(operator);
                         double seconds = (System.nanoTime() - beginNs) / 1e9;
-                        // Young nodes take seconds to answer this. Users go on meanwhile, or that time would be in no
-                        // row.
+                        // Scraping a cold JVM can take seconds. Do it while the workload runs, so that no time goes
+                        // unmeasured.
                         moved(step.name(), data.look(), seconds);
                     } catch (IOException | RuntimeException failed) {
                         failure.set(failed);
@@ -207,7 +209,7 @@ public final class GrowthBenchmark {
         Seen seen = foreground.until(() -> !thread.isAlive());
         Throwable failed = failure.get();
         if (failed != null) {
-            throw new IOException("the operator's part failed in: " + step.name(), failed);
+            throw new IOException("admin operation failed in step: " + step.name(), failed);
         }
         return seen;
     }
@@ -232,7 +234,7 @@ public final class GrowthBenchmark {
         }
         await(
                 operator,
-                "a first replica on node 4",
+                "node 4 to receive its first replica",
                 placement -> !placement.groupsOf(FIRST + 1).isEmpty());
     }
 
@@ -240,13 +242,13 @@ public final class GrowthBenchmark {
         killAndRestart(2);
         await(
                 operator,
-                "five groups where they should be",
+                "the placement of five groups to converge",
                 placement -> serving(placement) == FIRST + JOINING && placement.isSettled());
     }
 
     private void spread(GrapeClient operator) {
         operator.shards().run();
-        Await.until("the shards to be spread", PATIENCE, () -> isDone(operator));
+        Await.until("the shard rebalance to finish", PATIENCE, () -> isDone(operator));
     }
 
     private void drain(GrapeClient operator) {
@@ -256,7 +258,7 @@ public final class GrowthBenchmark {
         }
         await(
                 operator,
-                "a first group less on node 5",
+                "the first replica to move off node 5",
                 placement -> placement.groupsOf(last).size() < REPLICAS);
     }
 
@@ -265,7 +267,7 @@ public final class GrowthBenchmark {
         killAndRestart(1);
         await(
                 operator,
-                "nodes 4 and 5 to hold nothing",
+                "nodes 4 and 5 to be drained",
                 placement -> placement.groupsOf(last).isEmpty()
                         && placement.groupsOf(last - 1).isEmpty()
                         && placement.isSettled());
@@ -275,15 +277,15 @@ public final class GrowthBenchmark {
         for (int node = FIRST + JOINING; node > FIRST; node--) {
             int gone = node;
             operator.admin().removeNode(gone);
-            await(operator, "node " + gone + " to have left", placement -> !placement.hasNode(gone));
+            await(operator, "node " + gone + " to be removed", placement -> !placement.hasNode(gone));
             cluster.processes().stop(gone, Duration.ofSeconds(30));
         }
     }
 
-    /** The groups that came with the nodes go after them. */
+    /** Waits until the groups created for the added nodes own no shards. */
     private void retire(GrapeClient operator) {
         Await.until(
-                "the shards to be back with three groups",
+                "all shards to migrate back to three groups",
                 PATIENCE,
                 () -> isDone(operator) && owners(operator) == FIRST);
     }
@@ -297,7 +299,7 @@ public final class GrowthBenchmark {
     }
 
     private void killAndRestart(int node) throws IOException {
-        say("node " + node + " is killed");
+        say("Killing node " + node);
         cluster.processes().kill(node);
         cluster.processes().start(node);
     }
@@ -309,7 +311,7 @@ public final class GrowthBenchmark {
     }
 
     private static boolean isDone(GrapeClient operator) {
-        // As a person does: the answer is work for the leader of group 0.
+        // Poll slowly, because each status request adds load on the metadata group leader.
         LockSupport.parkNanos(BETWEEN_QUESTIONS.toNanos());
         try {
             return !operator.shards().rebalance().isRunning();
@@ -375,14 +377,13 @@ public final class GrowthBenchmark {
             }
         }
         long points = client.on(collection).count(Consistency.LINEARIZABLE).points();
-        users.fact("acknowledged writes that are absent in the end", absent + " of " + ids.length);
+        users.fact("acknowledged writes lost", absent + " of " + ids.length);
         users.fact(
-                "points in the end",
-                points + "; " + (settings.points() + ids.length)
-                        + " were acknowledged, and what was not may be there too");
+                "final point count",
+                points + "; " + (settings.points() + ids.length) + " acknowledged (unacknowledged writes may also be present)");
         if (absent > 0 || points < settings.points() + ids.length) {
             throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, absent + " acknowledged writes are lost; " + points + " points are there");
+                    ErrorCode.DATA_CORRUPT, absent + " acknowledged writes were lost; the collection has " + points + " points");
         }
     }
 }

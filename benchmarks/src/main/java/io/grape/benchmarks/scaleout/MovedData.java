@@ -13,8 +13,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * What the nodes have counted of data that moved, from one look to the next, over processes that end and begin again at zero. Looked at before a
- * process is killed, it misses nothing but what that one counted since.
+ * Tracks the data transferred between nodes from one poll to the next, handling counter resets caused by restarts.
+ * Anything that a killed process counted after the last poll is missed.
  */
 final class MovedData {
     private static final int DIGITS = 3;
@@ -28,13 +28,13 @@ final class MovedData {
     }
 
     /**
-     * What moved.
+     * Transfers since the previous poll.
      *
-     * @param bytes    of snapshots that arrived and of shards that were handed over
-     * @param sealedNs for each shard that was sealed, for how long by the leader that saw it longest
+     * @param bytes bytes of received snapshots and migrated shards
+     * @param sealedNs time that each shard was sealed against writes; the maximum if several leaders report one
      */
     record Moved(double bytes, Histogram sealedNs) {
-        /** Returns a percentile of those times, milliseconds; NaN if no shard was sealed. */
+        /** Returns a percentile of the seal durations in milliseconds, or NaN if no shard was sealed. */
         double sealedMillis(double percentile) {
             return sealedNs.getTotalCount() == 0 ? Double.NaN : sealedNs.getValueAtPercentile(percentile) / 1e6;
         }
@@ -44,7 +44,7 @@ final class MovedData {
 
     private record Pages(Scrape metrics, String migrations) {}
 
-    /** Looks at every node that runs, and returns what is new. */
+    /** Scrapes all running nodes and returns the transfers since the previous call. */
     Moved look() {
         double bytes = 0;
         Map<Integer, Long> longestNs = new HashMap<>();
@@ -61,7 +61,7 @@ final class MovedData {
         return new Moved(bytes, sealedNs);
     }
 
-    /** A process that has just been started may not answer yet: what it counts is in the next look. */
+    /** Returns null if the node does not respond, for example during startup. The next poll picks up its counters. */
     private @Nullable Pages ask(int node) {
         try {
             return new Pages(
@@ -71,7 +71,10 @@ final class MovedData {
         }
     }
 
-    /** The page has the last seal of each shard, or 0; no two are equal to the nanosecond. */
+    /**
+     * The endpoint reports each shard's latest seal duration in nanoseconds, or 0. A changed value indicates a new
+     * seal.
+     */
     private void addNewSeals(int node, String migrations, Map<Integer, Long> longestNs) {
         try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), migrations)) {
             int shard = 0;

@@ -1,7 +1,8 @@
 /**
- * A cluster that grows and shrinks while it is used: how long its users wait meanwhile, how fast data moves, and whether all of it is there.
+ * Measures client latency and data transfer rates while a cluster scales out and in, and verifies that no data is
+ * lost.
  *
- * <p>One thread conducts; what goes on beside it has threads and clients of its own.
+ * <p>The calling thread drives the benchmark and sends searches. Writes and admin operations run on separate threads.
  */
 @NullMarked
 package io.grape.benchmarks.scaleout;

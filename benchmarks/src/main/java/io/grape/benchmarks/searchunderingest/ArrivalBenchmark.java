@@ -37,12 +37,13 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Searches on a schedule, first while nothing else happens, then while points arrive and one thread links what it can. What is not linked yet
- * is scanned by every search, so the stretch gets harder the longer it lasts; at its end the table says how much that was, and how
- * many of the nearest were found then. Last, the same points are searched when all are linked.
+ * Measures open-loop search latency in three phases: idle, during ingest with one indexing thread, and after all
+ * points are indexed. Every search scans the unindexed rows, so latency grows with the indexing backlog. The report
+ * includes the backlog and the recall at the end of each phase.
  *
- * <p>In rounds, each with a new collection, whose searches are counted together. The system writes changed pages to the disk every half minute, which
- * stalls searches, and rounds of equal length may all miss that. So all files are forced once for each half minute in which points arrive.
+ * <p>Each round uses a new collection, and latencies are merged across rounds. Kernel writeback runs about every 30
+ * seconds and stalls searches. Rounds of equal length could all miss it, so the benchmark syncs all files once per 30
+ * seconds of ingest.
  */
 public final class ArrivalBenchmark {
     private static final long BUDGET_BYTES = 16L << 30;
@@ -56,24 +57,24 @@ public final class ArrivalBenchmark {
     private final PrintWriter out;
 
     /**
-     * What is wanted.
+     * Benchmark parameters.
      *
-     * @param arrivals points a second
-     * @param searches a second, of one thread
-     * @param beam     of each search
-     * @param seconds  of each stretch
-     * @param rounds   at least one
+     * @param arrivals points ingested per second
+     * @param searches searches per second, from one thread
+     * @param beam candidate list size of each search
+     * @param seconds duration of each phase
+     * @param rounds number of rounds, at least 1
      */
     public record Settings(int arrivals, int searches, int beam, double seconds, int rounds) {
-        /** Whether the files are forced in a round, counted from 0. */
+        /** Returns whether files are synced during the given zero-based round. */
         boolean forcesIn(int round) {
             return round % Math.max(1, (int) (SECONDS_A_FORCE / seconds)) == 0;
         }
     }
 
-    /** Searches of a stretch, points a second that arrived, and the rows that waited and the recall at its end. */
+    /** Search latencies and ingest rate during a phase, with the indexing backlog and recall at its end. */
     private record Stretch(SearchSchedule.Outcome searches, double arrivals, double tail, double recall) {
-        /** The searches of both, and the worse of each other figure. */
+        /** Merges the search latencies and keeps the worse of each other value. */
         Stretch plus(Stretch other) {
             return new Stretch(
                     searches.plus(other.searches),
@@ -83,7 +84,7 @@ public final class ArrivalBenchmark {
         }
     }
 
-    /** Only the last round waits until all points are linked. */
+    /** Results of one round. Only the last round has a fully indexed phase. */
     private record Round(int before, Stretch idle, Stretch busy, Optional<Stretch> linked) {}
 
     private ArrivalBenchmark(
@@ -96,20 +97,19 @@ public final class ArrivalBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param set       its last rows arrive, the others are there before
-     * @param directory for the points; what is made there is removed
+     * @param set dataset; its last rows are ingested during the run and the rest are preloaded
+     * @param directory working directory for the collection; deleted afterwards
      * @throws IOException if files cannot be read or written
      */
     public static Report run(VectorSet set, Path directory, Settings settings, PrintWriter out) throws IOException {
-        // Half as many before, to warm up.
+        // The warm-up ingests an additional 50%.
         int arriving = (int) (settings.arrivals() * settings.seconds() * 3 / 2);
         if (set.rows() - arriving < MIN_LINKED) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    set.name() + " has " + set.rows() + " rows, of which " + arriving + " are to arrive: fewer than "
-                            + MIN_LINKED + " would be there before; lower --seconds or --rate");
+                    set.name() + " has " + set.rows() + " rows; ingesting " + arriving + " would leave fewer than " + MIN_LINKED + " to preload; lower --seconds or --rate");
         }
         List<Round> rounds = new ArrayList<>();
         do {
@@ -135,14 +135,14 @@ public final class ArrivalBenchmark {
 
     private Round measure(int linked, int round) throws IOException {
         try (Searcher searcher = collection.newSearcher();
-                Background links = Background.run("links", this::linker)) {
+                Background links = Background.run("indexer", this::linker)) {
             feed.addThrough(linked);
             awaitLinked(links);
             SearchSchedule schedule = new SearchSchedule(
                     searcher, FloatRows.map(set.queryFile(), set.dimension()), set.dimension(), settings.beam());
-            // The first exact search has compiled code thrown away: now, and not just before a stretch.
+            // The first exact search causes deoptimization, so trigger it well before measuring.
             schedule.recall();
-            // What searches run while rows wait is other code, which has to be compiled too.
+            // Scanning unindexed rows is a separate code path that also needs warming up.
             arrive(schedule, settings.seconds() / 2);
             awaitLinked(links);
             double idleRecall = schedule.recall();
@@ -162,11 +162,11 @@ public final class ArrivalBenchmark {
         }
     }
 
-    /** Searches while points arrive. */
+    /** Runs searches while a background thread ingests points. */
     private SearchSchedule.Outcome arrive(SearchSchedule schedule, double seconds) {
-        // No more than were planned, even if the searches fall behind: the next stretch needs the others.
+        // Cap the row count even if the searches overrun, because the next phase needs the remaining rows.
         int count = Math.min(set.rows(), feed.added() + (int) (settings.arrivals() * seconds));
-        try (Background arrivals = Background.run("arrivals", ended -> feed.addAt(settings.arrivals(), count, ended))) {
+        try (Background arrivals = Background.run("ingest", ended -> feed.addAt(settings.arrivals(), count, ended))) {
             SearchSchedule.Outcome outcome = schedule.run(settings.searches(), seconds);
             arrivals.check();
             return outcome;
@@ -184,7 +184,7 @@ public final class ArrivalBenchmark {
         return outcome;
     }
 
-    /** More than a checkpoint does, which leaves the id map to the system. */
+    /** Syncs all data files. This includes the id map, which a checkpoint leaves to kernel writeback. */
     private void forceFiles() {
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(collection.points().directory(), "*-[0-9]*")) {
@@ -192,7 +192,7 @@ public final class ArrivalBenchmark {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                     channel.force(false);
                 } catch (NoSuchFileException e) {
-                    out.println(file + " was replaced before it could be forced");
+                    out.println(file + " was replaced before it could be synced");
                 }
             }
         } catch (IOException e) {
@@ -205,14 +205,14 @@ public final class ArrivalBenchmark {
             links.check();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
-        out.println(feed.added() + " points are linked");
+        out.println(feed.added() + " points indexed");
         out.flush();
     }
 
     private void linker(Background.Ended ended) {
         IndexBuilder builder = new IndexBuilder();
         builder.add(collection);
-        // As in a node. A virtual machine's core that sleeps for less stays busy on its host.
+        // Use the same backoff as a node. With shorter sleeps, a virtual CPU stays busy on its host.
         IdleStrategy idle =
                 new BackoffIdleStrategy(0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(50));
         while (!ended.isEnded()) {
@@ -224,12 +224,12 @@ public final class ArrivalBenchmark {
         Stretch idle = rounds.stream().map(Round::idle).reduce(Stretch::plus).orElseThrow();
         Stretch busy = rounds.stream().map(Round::busy).reduce(Stretch::plus).orElseThrow();
         report.row("idle", row(idle, idle));
-        report.row("points arrive", row(busy, idle));
-        report.row("idle, all of them linked", row(rounds.getLast().linked().orElseThrow(), idle));
+        report.row("during ingest", row(busy, idle));
+        report.row("idle, fully indexed", row(rounds.getLast().linked().orElseThrow(), idle));
         for (int i = 0; rounds.size() > 1 && i < rounds.size(); i++) {
             Round round = rounds.get(i);
             report.row(
-                    "points arrive, round " + (i + 1) + (settings.forcesIn(i) ? ", files forced" : ""),
+                    "during ingest, round " + (i + 1) + (settings.forcesIn(i) ? ", files synced" : ""),
                     row(round.busy(), round.idle()));
         }
         return report;
@@ -252,22 +252,22 @@ public final class ArrivalBenchmark {
 
     private static Report report(VectorSet set, Settings settings, Path directory, Round last) throws IOException {
         return new Report(
-                        "Searches while points arrive: " + set.name(),
+                        "Search under ingest: " + set.name(),
                         List.of(
                                 new Column("points/s", 0),
                                 new Column("searches", 0),
                                 Column.lower("p50 us", 0),
                                 Column.lower("p99 us", 0),
                                 Column.lower("p99.9 us", 0),
-                                Column.lower("p99 of the search alone us", 0),
-                                Column.lower("p99 to idle", 2),
-                                Column.lower("rows not linked at the end", 0),
+                                Column.lower("service time p99 us", 0),
+                                Column.lower("p99 / idle", 2),
+                                Column.lower("final unindexed rows", 0),
                                 Column.higher("recall@10 at the end", 3)))
                 .facts(Machine.describe(directory.toAbsolutePath().getParent()))
-                .fact("vectors", last.before() + " of " + set.dimension() + " components before any arrive")
-                .fact("searches", settings.searches() + " a second from one thread; latency from the intended time")
+                .fact("vectors", last.before() + " before ingest, " + set.dimension() + " dimensions")
+                .fact("searches", settings.searches() + " per second from one thread; latency from the scheduled time")
                 .fact("beam", Integer.toString(settings.beam()))
                 .fact("rounds", Integer.toString(settings.rounds()))
-                .fact("threads", "one searches and never sleeps, one writes, one links");
+                .fact("threads", "one busy-spinning searcher, one writer, one indexer");
     }
 }

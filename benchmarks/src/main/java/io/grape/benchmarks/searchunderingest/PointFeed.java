@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Adds the rows of a set in their order, each under its number. One thread at a time. */
+/** Adds the rows of a dataset to a collection in order, using the row number as the point id. Not thread-safe. */
 final class PointFeed {
-    /** Points are added in bursts of a millisecond or so, as batches come. */
+    /** Points are added in bursts about 1 ms apart to mimic batched writes. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final VectorCollection collection;
@@ -26,7 +26,7 @@ final class PointFeed {
         this.vector = new UnsafeBuffer(new byte[dimension * Float.BYTES]);
     }
 
-    /** Returns how many were added. */
+    /** Returns the number of points added so far. */
     int added() {
         return added;
     }
@@ -42,7 +42,7 @@ final class PointFeed {
         }
     }
 
-    /** Adds so many a second until told to end, or until {@code count} were added in all. */
+    /** Adds points at a fixed rate until stopped or until the total reaches {@code count}. */
     void addAt(int perSecond, int count, Background.Ended ended) {
         long beginNs = System.nanoTime();
         int first = added;

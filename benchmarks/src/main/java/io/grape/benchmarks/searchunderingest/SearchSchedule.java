@@ -13,8 +13,8 @@ import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Searches that begin on a schedule, whatever became of the ones before: the latency of each counts from its intended time, so that a stall is
- * charged to every search that it delays. One thread.
+ * Runs searches at a fixed rate. Latency is measured from each search's scheduled start time to avoid coordinated
+ * omission. Not thread-safe.
  */
 final class SearchSchedule {
     private static final int K = 10;
@@ -29,13 +29,13 @@ final class SearchSchedule {
     private int next;
 
     /**
-     * What came of a stretch of time.
+     * Latencies recorded during one run.
      *
-     * @param latencyNs of each search, from its intended time
-     * @param serviceNs of each search, from its beginning
+     * @param latencyNs time from scheduled start to completion
+     * @param serviceNs time from actual start to completion
      */
     record Outcome(Histogram latencyNs, Histogram serviceNs) {
-        /** Returns both as one stretch. */
+        /** Returns the merged histograms of both runs. */
         Outcome plus(Outcome other) {
             Outcome both = new Outcome(latencyNs.copy(), serviceNs.copy());
             both.latencyNs.add(other.latencyNs);
@@ -82,11 +82,14 @@ final class SearchSchedule {
         return outcome;
     }
 
-    /** Returns the share of the nearest that searches find now. No point may arrive until it returns; rows may be linked. */
+    /**
+     * Returns the current recall relative to exact search. Points must not be added during the call, but indexing may
+     * continue.
+     */
     double recall() {
         int count = Math.min(RECALL_QUERIES, queries.count());
         List<Set<Long>> found = new ArrayList<>();
-        // All of these first: the exact ones take seconds, in which the tail shrinks.
+        // Run all approximate searches first: the exact ones take seconds, during which the indexing backlog shrinks.
         for (int i = 0; i < count; i++) {
             prepare(i);
             found.add(ids(searcher.search(query, 0, K, beam)));
@@ -112,7 +115,7 @@ final class SearchSchedule {
         }
     }
 
-    /** Awake: a thread that sleeps would wait for a processor when it wakes up, and what others do with theirs would be measured. */
+    /** Busy-spins, because sleeping would add scheduler wake-up latency to the measurement. */
     private static void await(long intendedNs) {
         while (System.nanoTime() - intendedNs < 0) {
             Thread.onSpinWait();

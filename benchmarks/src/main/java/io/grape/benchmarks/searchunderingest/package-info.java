@@ -1,4 +1,4 @@
-/** What points that arrive cost those who search meanwhile, in one process and without replication. */
+/** Measures the effect of concurrent ingest on search latency, in a single process without replication. */
 @NullMarked
 package io.grape.benchmarks.searchunderingest;
 

@@ -37,38 +37,37 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower is gone, points are written until the others' logs begin after its last entry, and it comes back: it needs a snapshot.
- * Writes arrive on a schedule before, while it is sent and after.
+ * Measures write latency before, during and after a snapshot is sent to a follower. The follower is kept offline
+ * until the other nodes have compacted their logs past its last entry.
  *
- * <p>The follower's process is paused and goes on, so that what is measured is data in flight; or it is stopped and started, so that the
- * start of a JVM is part of it.
+ * <p>The follower is either paused and resumed, which isolates the cost of the transfer, or restarted, which includes
+ * JVM startup.
  *
- * <p>Two more things that move as many bytes follow: a backup of the leader, and the drop of the collection.
- *
- * <p>Checkpoints are taken all the time, so what taking one costs is part of every row.
+ * <p>Two further phases measure operations on the same amount of data: backing up the leader and dropping the
+ * collection. Checkpoints run throughout, so every phase includes their cost.
  */
 public final class InstallBenchmark {
     private static final int NODES = 3;
 
-    /** The only group of points. */
+    /** Id of the only data group. */
     private static final int GROUP = 1;
 
     private static final int DIMENSION = 100;
     private static final int ARRIVING_IDS = 1_000;
-    /** What a point takes in a store besides its payload. */
+    /** Approximate stored size of a point, excluding its payload. */
     private static final int BYTES_A_POINT = 500;
 
     private static final int BATCH_BYTES = 50_000;
     private static final int IN_FLIGHT = 16;
 
-    /** Points that no graph holds yet; a small collection never has one. */
+    /** Backlog below which indexing counts as complete. Non-zero because small collections have no graph. */
     private static final int HARDLY_ANY = 5_000;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Pattern ARRIVING =
-            Pattern.compile("(\\S+) INFO +SnapshotReceiver snapshot arriving index=(\\d+) .*bytes=(\\d+)");
+            Pattern.compile("(\\S+) INFO +SnapshotReceiver Receiving snapshot: index=(\\d+) .*bytes=(\\d+)");
     private static final Pattern INSTALLED =
-            Pattern.compile("(\\S+) INFO +SnapshotReceiver snapshot installed index=(\\d+) .*");
+            Pattern.compile("(\\S+) INFO +SnapshotReceiver Snapshot installed: index=(\\d+) .*");
     private static final List<Column> COLUMNS = List.of(
             Column.higher("writes/s", 0),
             Column.lower("p50 ms", 2),
@@ -85,14 +84,14 @@ public final class InstallBenchmark {
     private final Settings settings;
 
     /**
-     * How large and how long.
+     * Benchmark parameters.
      *
-     * @param sizeMib         of the points that the follower misses
-     * @param payloadBytes    of each of these points, besides its vector
-     * @param restart         whether the follower is stopped and started, not paused
-     * @param perSecond       writes that arrive
-     * @param seconds         of the rows before and after
-     * @param sendMibPerSecond most that a leader sends of a snapshot
+     * @param sizeMib amount of data written while the follower is offline
+     * @param payloadBytes payload size of each of those points
+     * @param restart whether to restart the follower instead of pausing it
+     * @param perSecond rate of the measured writes
+     * @param seconds duration of the phases before and after the transfer
+     * @param sendMibPerSecond the leader's rate limit for sending snapshots
      */
     public record Settings(
             int sizeMib, int payloadBytes, boolean restart, int perSecond, double seconds, int sendMibPerSecond) {
@@ -105,7 +104,7 @@ public final class InstallBenchmark {
             return Math.max(100, (int) (((long) sizeMib << 20) / batchBytes));
         }
 
-        /** A checkpoint often enough that some are taken in each row. */
+        /** Returns a checkpoint interval short enough for each phase to include several checkpoints. */
         int checkpointEntries() {
             return (int) Math.max(200, Math.min(batches() / 2.0, perSecond * seconds / 3.0));
         }
@@ -119,14 +118,14 @@ public final class InstallBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
+     * @param directory working directory on the disk under test; files created in it are deleted afterwards
      * @throws IOException if a process or the disk fails
      */
     public static Report run(Path directory, Settings settings) throws IOException {
         Path home = directory.toAbsolutePath().resolve("install");
-        // One data group: all that the follower misses comes as one snapshot.
+        // With one data group, all the data that the follower misses arrives in a single snapshot.
         Wanted wanted = Wanted.THREE
                 .withGroups(1)
                 .withYaml("checkpoint:\n  entries: " + settings.checkpointEntries()
@@ -144,7 +143,7 @@ public final class InstallBenchmark {
         write(collection, 0, 20);
 
         OpenLoop arrivals = arrivals(collection);
-        // A follower that is paused in the middle of its warm-up would go on with it beside the snapshot.
+        // A follower paused during its warm-up would resume the warm-up during the snapshot transfer.
         bench.awaitWarm();
         arrivals.until(after(settings.seconds() / 2));
 
@@ -154,20 +153,20 @@ public final class InstallBenchmark {
         long stoppedAt = status(leader).lastIndex();
         write(collection, 1, settings.batches());
         long goneAfter = stoppedAt + 2L * settings.checkpointEntries();
-        Await.until("a checkpoint past the follower", PATIENCE, () -> {
+        Await.until("a checkpoint beyond the follower's last index", PATIENCE, () -> {
             write(collection, 0, 1);
             return newestCheckpoint(leader) > Math.min(goneAfter, stoppedAt + settings.batches() / 2);
         });
         awaitLinked(leader);
-        arrivals.until(after(4)); // the log is compacted behind it
+        arrivals.until(after(4)); // allow time for log compaction
 
-        // Only now: young JVMs have a tail of their own, beside which anything would look flat.
+        // Measure the baseline only now, because the tail latency of cold JVMs would mask the effect of the snapshot.
         Report report = new Report("Snapshot install under traffic", COLUMNS);
         Outcome before = row(report, "before", leader, () -> arrivals.until(after(settings.seconds())));
         comeBack(follower);
         Outcome during = row(
                 report,
-                settings.restart() ? "while a follower starts and takes it" : "while a follower takes it",
+                settings.restart() ? "during follower restart and install" : "during snapshot install",
                 leader,
                 () -> arrivals.until(installed(follower)));
         Outcome later = row(report, "after", leader, () -> arrivals.until(after(settings.seconds())));
@@ -176,12 +175,11 @@ public final class InstallBenchmark {
         backUp(report, arrivals, leader, home.resolve("backup"));
         drop(report, collection, leader);
         return report.facts(Machine.describe(home))
-                .fact("nodes", NODES + " processes on this machine, policy force")
-                .fact("writes", settings.perSecond() + "/s, open loop, one point of " + DIMENSION + " components each")
+                .fact("nodes", NODES + " processes on this machine, sync policy force")
+                .fact("writes", settings.perSecond() + "/s, open loop, one point with " + DIMENSION + " dimensions each")
                 .fact(
                         "points",
-                        DIMENSION + " components and " + settings.payloadBytes() + " bytes of payload, all linked"
-                                + " before the follower comes back")
+                        DIMENSION + " dimensions and " + settings.payloadBytes() + " bytes of payload, all indexed" + " before the follower rejoins")
                 .fact("checkpoints", "every " + settings.checkpointEntries() + " entries")
                 .fact(
                         "snapshot",
@@ -194,7 +192,7 @@ public final class InstallBenchmark {
                 .fact("p99 after / before", text(later.millis(99) / before.millis(99), ""));
     }
 
-    /** Copies the leader's checkpoint to the disk that the nodes are on. */
+    /** Measures writes while the leader's checkpoint is copied to the disk that the nodes use. */
     private void backUp(Report report, OpenLoop arrivals, int leader, Path target) {
         CompletableFuture<?> copied =
                 CompletableFuture.runAsync(() -> CheckpointCopy.copy(cluster.dataDirectory(leader), target, null, ClusterState::savedTable));
@@ -202,7 +200,10 @@ public final class InstallBenchmark {
         copied.join();
     }
 
-    /** Writes go to another collection. The files of this one are deleted behind the next checkpoint, of which the row has several. */
+    /**
+     * Measures writes to another collection while this one is dropped. Its files are deleted after the next
+     * checkpoint, within the phase.
+     */
     private void drop(Report report, CollectionInfo collection, int leader) {
         CollectionInfo other = client.createCollection("others", DIMENSION, Metric.EUCLIDEAN);
         write(other, 0, 1);
@@ -215,7 +216,7 @@ public final class InstallBenchmark {
         dropped.join();
     }
 
-    /** Writes of a few points over and over, so that this traffic does not make the data grow. */
+    /** Returns a workload that overwrites a small set of points, so that the dataset does not grow. */
     private OpenLoop arrivals(CollectionInfo collection) {
         float[] vector = new float[DIMENSION];
         return new OpenLoop(settings.perSecond(), number -> {
@@ -240,11 +241,11 @@ public final class InstallBenchmark {
         }
     }
 
-    /** Waits until the graphs hold every point: to build them takes both processors, which is not what is measured. */
+    /** Waits for indexing to finish, so that its CPU usage does not distort the measurement. */
     private void awaitLinked(int leader) {
-        Await.until("graphs of " + settings.sizeMib() + " MiB", patience(), () -> {
+        Await.until("indexing of " + settings.sizeMib() + " MiB", patience(), () -> {
             try {
-                return bench.scrape(leader).sum("grape_index_tail_points") < HARDLY_ANY;
+                return bench.scrape(leader).sum("grape_unindexed_points") < HARDLY_ANY;
             } catch (IOException ex) {
                 throw new UncheckedIOException(ex);
             }
@@ -290,7 +291,7 @@ public final class InstallBenchmark {
         return () -> System.nanoTime() - endNs > 0;
     }
 
-    /** Looks into the follower's log ten times a second. */
+    /** Returns a condition that polls the follower's log file every 100 ms until the snapshot is installed. */
     private BooleanSupplier installed(int follower) {
         long giveUpNs = System.nanoTime() + patience().toNanos();
         return new BooleanSupplier() {
@@ -304,7 +305,7 @@ public final class InstallBenchmark {
                     nextNs = nowNs + 100_000_000;
                     seen = transfer(follower) != null;
                     if (nowNs - giveUpNs > 0) {
-                        throw new IllegalStateException("node " + follower + " took no snapshot; see its log");
+                        throw new IllegalStateException("timed out waiting for node " + follower + " to install a snapshot; see its log");
                     }
                 }
                 return seen;
@@ -314,7 +315,10 @@ public final class InstallBenchmark {
 
     private record Transfer(double mib, double seconds) {}
 
-    /** Returns the snapshot that brought the points, or null while it is not installed; group 0 may get one, too. */
+    /**
+     * Returns the data group's snapshot transfer, or null if it is not yet installed. Metadata group snapshots are
+     * excluded by size.
+     */
     private @Nullable Transfer transfer(int follower) {
         double mib = 0;
         String index = "";
@@ -359,7 +363,7 @@ public final class InstallBenchmark {
         }
     }
 
-    /** Index of the newest checkpoint of the group at a node, 0 if there is none. */
+    /** Returns the index of the data group's latest checkpoint on a node, or 0 if there is none. */
     private long newestCheckpoint(int node) {
         Path checkpoints = cluster.dataDirectory(node).resolve("checkpoints").resolve(Integer.toString(GROUP));
         try (Stream<Path> files = Files.walk(checkpoints)) {
@@ -369,7 +373,7 @@ public final class InstallBenchmark {
                     .max()
                     .orElse(0);
         } catch (IOException | UncheckedIOException ex) {
-            return 0; // a file that was replaced while it was looked at; the caller asks again
+            return 0; // a file was replaced during the listing; the caller retries
         }
     }
 }

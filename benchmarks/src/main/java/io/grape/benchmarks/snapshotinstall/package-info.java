@@ -1,6 +1,6 @@
 /**
- * What the install of a snapshot costs those who write meanwhile: three node processes, one of which comes back after its
- * entries are gone from the others' logs.
+ * Measures the effect of snapshot installation on write latency in a three-node cluster, when a follower rejoins
+ * after log compaction.
  */
 @NullMarked
 package io.grape.benchmarks.snapshotinstall;

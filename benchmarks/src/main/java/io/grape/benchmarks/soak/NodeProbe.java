@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Looks at one node process from outside: {@code /proc}, {@code jcmd}, its data directory and {@code /metrics}. One thread. */
+/**
+ * Samples a node's resource usage from {@code /proc}, {@code jcmd}, its data directory and {@code /metrics}. Not
+ * thread-safe.
+ */
 final class NodeProbe {
     private static final Pattern HEAP_USED = Pattern.compile("used (\\d+)K");
     private static final Pattern SESSIONS = Pattern.compile("(?m)^grape_sessions(?:\\{[^}]*})? ([0-9.eE+]+)$");
@@ -29,9 +32,9 @@ final class NodeProbe {
     private final HttpClient http;
 
     /**
-     * @param pid          of the process
-     * @param fixedHeapMib size of its heap, which is as large from the start and touched
-     * @param metrics      page of its metrics
+     * @param pid the node's process id
+     * @param fixedHeapMib size of the node's heap, which must be fixed and pre-touched
+     * @param metrics the node's metrics endpoint
      */
     NodeProbe(long pid, double fixedHeapMib, Path dataDirectory, URI metrics, HttpClient http) {
         this.pid = pid;
@@ -65,7 +68,7 @@ final class NodeProbe {
     static double statusOf(String status, String name) {
         Matcher line = Pattern.compile("(?m)^" + name + ":\\s+(\\d+)").matcher(status);
         if (!line.find()) {
-            throw new IllegalStateException("/proc says nothing of " + name);
+            throw new IllegalStateException("/proc status has no field " + name);
         }
         return Double.parseDouble(line.group(1));
     }
@@ -78,12 +81,12 @@ final class NodeProbe {
                     .body();
             Matcher line = SESSIONS.matcher(page);
             if (!line.find()) {
-                throw new IOException(metrics + " says nothing of grape_sessions");
+                throw new IOException("metric grape_sessions not found at " + metrics);
             }
             return Double.parseDouble(line.group(1));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while metrics are read", interrupted);
+            throw new IOException("interrupted while reading metrics", interrupted);
         }
     }
 
@@ -93,7 +96,7 @@ final class NodeProbe {
         }
     }
 
-    /** Files come and go meanwhile; one that is gone counts nothing. */
+    /** Returns the total size of the files in a directory. Retries if a file is deleted during the walk. */
     private static long bytesIn(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.mapToLong(

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What is judged, and the rule by which it counts as flat; it was written down before the first run.
+ * A resource that the soak test checks for leaks.
  *
- * <p>The first quarter of the samples is left out: caches and pools fill then. Of the rest, the median of the last third must not be above
- * the median of the first third by more than a tenth and an allowance, which is the grain of the thing: a segment, a thread that comes and
- * goes with a connection.
+ * <p>The first quarter of the samples is discarded, because caches and pools are still filling. In the remainder, the
+ * median of the last third may exceed the median of the first third by at most 10% plus a fixed allowance. The
+ * allowance covers the resource's granularity, such as a segment or a per-connection thread.
  */
 enum Quantity {
     HEAP_MIB("heap after GC, MiB", 8),
@@ -19,7 +19,7 @@ enum Quantity {
     SESSIONS("sessions", 1),
     DISK_MIB("disk, MiB", 192);
 
-    /** Fewer cannot be judged. */
+    /** Minimum number of samples needed to evaluate a trend. */
     static final int LEAST_SAMPLES = 8;
 
     private static final double MOST_GROWTH = 0.10;
@@ -48,10 +48,10 @@ enum Quantity {
         };
     }
 
-    /** Both medians that the rule compares, and what it says. */
+    /** The two medians that are compared, and whether the growth is within the limit. */
     record Verdict(double before, double after, boolean isFlat) {}
 
-    /** Judges one node's samples, in the order of time; at least {@link #LEAST_SAMPLES}. */
+    /** Evaluates one node's samples, which must be in time order. Requires at least {@link #LEAST_SAMPLES}. */
     Verdict judge(List<Sample> samples) {
         List<Sample> judged = samples.subList(samples.size() / 4, samples.size());
         int third = judged.size() / 3;
@@ -67,12 +67,11 @@ enum Quantity {
                 : (sorted[sorted.length / 2 - 1] + sorted[sorted.length / 2]) / 2;
     }
 
-    /** Returns the rule in words. */
+    /** Returns a description of the growth limit for reports. */
     static String rule() {
         StringBuilder text = new StringBuilder(300);
         text.append(
-                "the first quarter of the samples is left out; of the rest, the median of the last third is at most a tenth above the"
-                        + " median of the first third, plus");
+                "after discarding the first quarter of the samples, the median of the last third may exceed" + " the median of the first third by at most 10% plus");
         for (Quantity each : values()) {
             text.append(String.format(Locale.ROOT, " %.0f (%s)", each.allowance, each.label));
         }

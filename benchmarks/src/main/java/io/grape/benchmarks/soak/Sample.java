@@ -1,17 +1,16 @@
 package io.grape.benchmarks.soak;
 
 /**
- * What one node process holds at a moment.
+ * A node's resource usage at one point in time.
  *
- * @param seconds   since the load began
- * @param heapMib   in use after a collection that was asked for, MiB
- * @param nativeMib memory of the process that no file stands behind, without the heap, MiB; the heap is of fixed size and touched, so that
- *     what changes here lies outside of it
- * @param threads   of the process
- * @param files     open descriptors: files, sockets, epolls
- * @param mappings  of the process
- * @param sessions  of clients that are open
- * @param diskMib   of the data directory, MiB
+ * @param seconds time since the load started
+ * @param heapMib heap in use after an explicit garbage collection
+ * @param nativeMib anonymous resident memory, excluding the fixed, pre-touched heap
+ * @param threads number of threads
+ * @param files number of open file descriptors, including sockets and epoll instances
+ * @param mappings number of memory mappings
+ * @param sessions number of open client sessions
+ * @param diskMib size of the data directory
  */
 record Sample(
         double seconds,

@@ -23,9 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Three node processes under mixed load, sampled all the while, and judged by {@link Quantity}'s rule. */
+/** Runs mixed load on three nodes, samples their resource usage, and checks each {@link Quantity} for growth. */
 public final class Soak {
-    /** Between two checkpoints of a group, for each minute of the run: files of dropped collections stay until the next one. */
+    /**
+     * Checkpoint interval in entries, per minute of run time. Short runs need frequent checkpoints, because the files
+     * of a dropped collection remain until the next one.
+     */
     private static final int CHECKPOINT_ENTRIES_A_MINUTE = 100;
 
     private static final int MOST_CHECKPOINT_ENTRIES = 2_000;
@@ -34,44 +37,44 @@ public final class Soak {
     private static final List<Column> COLUMNS = List.of(
             new Column("first third", 1),
             new Column("last third", 1),
-            new Column("least", 1),
-            new Column("most", 1),
+            new Column("min", 1),
+            new Column("max", 1),
             Column.higher("flat", 0));
 
     private Soak() {}
 
     /**
-     * How long and how hard.
+     * Soak test parameters.
      *
-     * @param minutes   of load
-     * @param samples   of each node, evenly
-     * @param points    ids that are written again and again
-     * @param perSecond turns of the writer and of the reader
+     * @param minutes duration of the load
+     * @param samples number of evenly spaced samples per node
+     * @param points number of points, which are overwritten repeatedly
+     * @param perSecond rate of the writer and of the reader
      */
     public record Settings(double minutes, int samples, int points, int perSecond) {
-        /** Refuses what could not be judged. */
+        /** Validates the duration and the sample count. */
         public Settings {
             if (samples < Quantity.LEAST_SAMPLES || minutes <= 0) {
                 throw new IllegalArgumentException(
-                        "a soak takes time, and at least " + Quantity.LEAST_SAMPLES + " samples");
+                        "a soak test requires a positive duration and at least " + Quantity.LEAST_SAMPLES + " samples, but got minutes=" + minutes + " samples=" + samples);
             }
         }
     }
 
     /**
-     * What came of it.
+     * The result of a soak test.
      *
-     * @param report    a row for each node and quantity
-     * @param isFlat    whether every quantity of every node is flat
-     * @param hasErrors whether there were errors that were not asked for
+     * @param report report with one row per node and resource
+     * @param isFlat whether every resource stayed within its growth limit on every node
+     * @param hasErrors whether any unexpected error occurred
      */
     public record Result(Report report, boolean isFlat, boolean hasErrors) {}
 
     /**
-     * Runs it.
+     * Runs the soak test.
      *
-     * @param directory on the disk that is to be used; what is made there is removed
-     * @throws IOException if a process or the disk fails
+     * @param directory parent directory for node data, which is deleted afterwards
+     * @throws IOException if a process or file operation fails
      */
     public static Result run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path home = directory.toAbsolutePath().resolve("soak");
@@ -83,12 +86,11 @@ public final class Soak {
                 NodeProgram.of(List.of(
                         "-Xms" + HEAP_MIB + "m", "-Xmx" + HEAP_MIB + "m", "-XX:+AlwaysPreTouch", "-XX:+UseSerialGC")),
                 "force");
-        progress.println("flat: " + Quantity.rule());
+        progress.println("Growth limit: " + Quantity.rule());
         progress.flush();
         try (LocalCluster cluster = LocalCluster.create(spec, false)) {
             for (int node = 1; node <= NODES; node++) {
-                // Checkpoints and compaction happen many times, in a short run too, so that what they leave behind
-                // would show.
+                // Checkpoint and compact often, even in a short run, to expose leaks in those paths.
                 int entries = Math.clamp(
                         Math.round(settings.minutes() * CHECKPOINT_ENTRIES_A_MINUTE), 4, MOST_CHECKPOINT_ENTRIES);
                 Files.writeString(
@@ -166,8 +168,8 @@ public final class Soak {
         Report report = new Report("Soak", COLUMNS)
                 .facts(Machine.describe(home))
                 .fact("load", settings.minutes() + " minutes on " + NODES + " processes, policy force: " + load.kinds())
-                .fact("errors that were asked for", load.errors(true))
-                .fact("other errors", load.errors(false))
+                .fact("expected errors", load.errors(true))
+                .fact("unexpected errors", load.errors(false))
                 .fact("flat", Quantity.rule());
         boolean isFlat = true;
         for (Quantity quantity : Quantity.values()) {

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Everything that clients do, at a rate that the machine bears, over a set of points that stays as large as it is: writes, conditional
- * writes, deletes, reads, searches, counts, scrolls; clients that come and go; collections that come and go. Each worker has a thread and a
- * client of its own.
+ * The soak test's rate-limited workload over a fixed set of points. It covers upserts, conditional writes, deletes,
+ * reads, searches, counts and scrolls, as well as short-lived sessions and collections. Each worker has its own
+ * thread and client.
  */
 final class SoakLoad implements AutoCloseable {
     static final int DIMENSION = 32;
@@ -42,16 +42,16 @@ final class SoakLoad implements AutoCloseable {
     private final List<Thread> workers;
     private volatile boolean isStopped;
 
-    /** One thing that a worker does again and again. */
+    /** An operation that a worker repeats. It returns the name under which it is counted. */
     @FunctionalInterface
     private interface Turn {
         String take(GrapeClient client, CollectionInfo collection, Random random);
     }
 
     /**
-     * @param endpoints of the nodes
-     * @param points    ids that are written again and again
-     * @param perSecond turns of each worker
+     * @param endpoints node endpoints
+     * @param points number of points, which are overwritten repeatedly
+     * @param perSecond rate of the writer and of the reader
      */
     SoakLoad(List<String> endpoints, int points, int perSecond) {
         this.endpoints = endpoints;
@@ -67,7 +67,7 @@ final class SoakLoad implements AutoCloseable {
                 worker("visitor", 1, this::visit));
     }
 
-    /** Makes the collection and its points. */
+    /** Creates the collection and inserts the initial points. */
     void fill() {
         try (GrapeClient client = connect()) {
             CollectionInfo collection = client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN);
@@ -211,7 +211,7 @@ final class SoakLoad implements AutoCloseable {
         };
     }
 
-    /** A client comes, looks around, now and then makes a collection and drops it, and goes. */
+    /** Opens a new session, requests the status or occasionally creates and drops a collection, and disconnects. */
     private String visit(GrapeClient unused, CollectionInfo collection, Random random) {
         try (GrapeClient visitor = connect()) {
             if (random.nextInt(5) != 0) {
@@ -222,16 +222,16 @@ final class SoakLoad implements AutoCloseable {
             CollectionInfo made = visitor.createCollection(name, 4, Metric.DOT);
             visitor.upsert(made, new PointBatch(4).add(1, new float[] {1, 2, 3, 4}));
             visitor.dropCollection(name);
-            return "collection made and dropped";
+            return "create and drop collection";
         }
     }
 
-    /** Returns what was done. */
+    /** Returns the number of completed operations. */
     long done() {
         return done.sum();
     }
 
-    /** Returns what was done, by kind. */
+    /** Returns a summary of the completed operations by kind. */
     String kinds() {
         synchronized (doneByKind) {
             StringBuilder text = new StringBuilder();
@@ -243,7 +243,7 @@ final class SoakLoad implements AutoCloseable {
         }
     }
 
-    /** Returns the errors that were asked for, or those that were not, as code and number; "none" without any. */
+    /** Returns a summary of the expected or unexpected errors by code, or "none". */
     String errors(boolean isAsked) {
         StringBuilder text = new StringBuilder();
         (isAsked ? asked : errors).forEach((code, times) -> {

@@ -1,4 +1,4 @@
-/** Mixed load on real processes for a while, and whether what a node holds stays as much as it was. */
+/** A soak test that detects resource leaks in real node processes under sustained mixed load. */
 @NullMarked
 package io.grape.benchmarks.soak;
 

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Grape as {@code ./grape} starts it, on one node or with three replicas. */
+/** Grape with the default settings of {@code ./grape}, on one node or with three replicas. */
 final class GrapeStore implements Store {
     private static final int OWN_WIDTH = 0;
 
@@ -43,7 +43,7 @@ final class GrapeStore implements Store {
 
     @Override
     public String settings() {
-        return "policy force, linearizable searches, everything else as ./grape has it";
+        return "sync policy force, linearizable searches, otherwise default settings";
     }
 
     @Override

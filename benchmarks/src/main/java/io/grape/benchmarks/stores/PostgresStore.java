@@ -14,9 +14,12 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** PostgreSQL with pgvector: a table with an index that is made after the first load, as its manual advises. */
+/**
+ * PostgreSQL with pgvector. The HNSW index is created after the initial load, as the pgvector documentation
+ * recommends.
+ */
 final class PostgresStore implements Store {
-    /** Which it refuses to run as. */
+    /** PostgreSQL cannot run as root. */
     private static final String ROOT = "root";
 
     private static final String NOBODY = "nobody";
@@ -27,12 +30,12 @@ final class PostgresStore implements Store {
     private final boolean isAngular;
     private final String version;
 
-    /** The server runs, and has no pgvector: many a machine has such a one on its PATH. */
+    /** Thrown when the PostgreSQL installation does not include the pgvector extension. */
     static final class NoVectorsException extends IOException {
         private static final long serialVersionUID = 1L;
 
         NoVectorsException(Path programs) {
-            super("the PostgreSQL in " + programs + " has no pgvector");
+            super("pgvector is not installed for PostgreSQL in " + programs);
         }
     }
 
@@ -44,9 +47,9 @@ final class PostgresStore implements Store {
     }
 
     /**
-     * Makes a server on an empty directory.
+     * Initialises and starts a server in an empty directory.
      *
-     * @param programs directory with {@code postgres} and {@code initdb}, and pgvector installed beside them
+     * @param programs directory containing {@code postgres} and {@code initdb}, from an installation with pgvector
      */
     static Store start(Path programs, Path home, int dimension, boolean isAngular) throws IOException {
         Files.createDirectories(home);
@@ -135,8 +138,7 @@ final class PostgresStore implements Store {
 
     @Override
     public String settings() {
-        return version + ", one server, fsync and synchronous_commit on, shared_buffers 2 GB, HNSW m 16,"
-                + " ef_construction 64 made after the first load, upserts in transactions of a batch";
+        return version + ", one server, fsync and synchronous_commit on, shared_buffers 2 GB, HNSW m 16," + " ef_construction 64, built after the initial load, one transaction per batch";
     }
 
     @Override

@@ -9,7 +9,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.params.VSimParams;
 
-/** Redis with a vector set, and a log that is forced before it answers. Its distance is the angle. */
+/** Redis with a vector set, syncing its append-only file before each response. Supports only cosine distance. */
 final class RedisStore implements Store {
     private static final String KEY = "points";
     private static final int TIMEOUT_MS = 600_000;
@@ -66,9 +66,7 @@ final class RedisStore implements Store {
 
     @Override
     public String settings() {
-        return "Redis " + version
-                + ", one server, appendfsync always, int8 codes, M 16, EF 200 at insertion, all by default;"
-                + " a batch is a pipeline";
+        return "Redis " + version + ", one server, appendfsync always, default index (int8, M 16, EF 200)," + " one pipeline per batch";
     }
 
     @Override
@@ -78,7 +76,7 @@ final class RedisStore implements Store {
 
     @Override
     public long complete() {
-        // A point is in the graph before it is acknowledged.
+        // Redis indexes each point before acknowledging it.
         return System.nanoTime();
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A server that is not ours, with a file for what it prints. It ends with this object, and when this process is told to end. */
+/** A third-party server process whose output goes to a log file. It is stopped on close or at JVM shutdown. */
 final class ServerProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -28,10 +28,10 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts one and waits until it takes connections.
+     * Starts a server and waits until it accepts connections.
      *
-     * @param port on loopback
-     * @throws IOException if it ends instead, with what it printed last
+     * @param port loopback port that the server listens on
+     * @throws IOException if the server exits or times out; the message includes its last output
      */
     static ServerProcess start(List<String> command, Path log, int port) throws IOException {
         ServerProcess server = new ServerProcess(launch(command, log), log);
@@ -47,9 +47,9 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Runs a program to its end.
+     * Runs a program to completion.
      *
-     * @throws IOException if its exit code is not zero, with what it printed last
+     * @throws IOException if the program fails or times out; the message includes its last output
      */
     static void run(List<String> command, Path log) throws IOException {
         try (ServerProcess program = new ServerProcess(launch(command, log), log)) {
@@ -79,15 +79,14 @@ final class ServerProcess implements AutoCloseable {
 
     private IOException failure(List<String> command) throws IOException {
         List<String> lines = Files.readAllLines(log);
-        return new IOException(command.getFirst() + " did not do what it should; it printed:\n"
-                + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
+        return new IOException(command.getFirst() + " failed or timed out; last output:\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
     }
 
     long pid() {
         return process.pid();
     }
 
-    /** Asks it to end, and ends it if it is slow. */
+    /** Stops the process gracefully, or kills it after a timeout. */
     @Override
     public void close() {
         ChildJvm.end(process, PATIENCE);

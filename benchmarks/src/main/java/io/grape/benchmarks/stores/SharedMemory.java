@@ -6,11 +6,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** What processes hold of the machine's memory, where a page that several of them use is divided among them: Linux's {@code Pss}. */
+/**
+ * Reads the Linux proportional set size (PSS): resident memory, with each shared page divided among the processes
+ * that map it.
+ */
 final class SharedMemory {
     private SharedMemory() {}
 
-    /** Returns the bytes of a process and of all that it has started; NaN where the system does not tell. */
+    /** Returns the total PSS of a process and its descendants in bytes, or NaN if unavailable. */
     static double bytes(long pid) throws IOException {
         ProcessHandle first = ProcessHandle.of(pid).orElseThrow();
         double bytes = 0;

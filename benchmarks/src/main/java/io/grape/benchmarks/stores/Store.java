@@ -3,44 +3,49 @@ package io.grape.benchmarks.stores;
 import java.io.IOException;
 import java.util.List;
 
-/** A store of vectors as its users run it: one process or several on this machine. One thread, but for its sessions. */
+/**
+ * A vector store under test, running as one or more local processes. Only {@link #connect} may be called
+ * concurrently.
+ */
 interface Store extends AutoCloseable {
-    /** Returns what the row of the table is called. */
+    /** Returns the name shown in the report. */
     String name();
 
-    /** Returns the settings that its figures depend on. */
+    /** Describes the settings that affect the results. */
     String settings();
 
-    /** Connects. */
+    /** Opens a new session. */
     Session connect() throws IOException;
 
     /**
-     * Is told that the first load is over; returns when every point is in the index.
+     * Blocks until every point is indexed. Called once after the initial load.
      *
-     * @return since when that is so, by {@link System#nanoTime}
+     * @return the {@link System#nanoTime} at which indexing finished
      */
     long complete() throws IOException;
 
-    /** Returns the widths of a search that are tried, the narrowest first: the first that finds enough is measured. */
+    /**
+     * Returns the {@code ef} values to try, in ascending order. The first that reaches the target recall is measured.
+     */
     List<Integer> widths();
 
-    /** Returns the memory of its processes; what several share is counted once. */
+    /** Returns the resident memory of the store's processes, counting shared pages once. */
     double residentBytes() throws IOException;
 
     @Override
     void close() throws IOException;
 
-    /** What one thread has to do with a store. Every call waits until it is done. */
+    /** A blocking connection to a store. Not thread-safe. */
     interface Session extends AutoCloseable {
-        /** Stores points under successive ids, in place of those that are there; returns when a power cut takes none of them. */
+        /** Upserts points with consecutive ids and returns once they are durable. */
         void store(long firstId, float[][] vectors) throws IOException;
 
         /**
          * Searches for the nearest points.
          *
-         * @param width how many candidates are kept, one of {@link Store#widths}
-         * @param found gets their ids, nearest first
-         * @return how many there are
+         * @param width candidate list size, one of {@link Store#widths}
+         * @param found receives the ids, nearest first
+         * @return the number of results
          */
         int search(float[] query, int width, int[] found) throws IOException;
 

@@ -19,13 +19,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 
-/** What is done with one store. One thread conducts; sessions are lent to the threads that search and write. */
+/**
+ * Runs write and search workloads against one store. Search threads borrow sessions from a pool; each writer opens
+ * its own.
+ */
 final class StoreRun implements AutoCloseable {
     static final int K = 10;
     static final int WRITERS = 4;
     static final int BATCH = 128;
 
-    /** Those who search on a schedule: more than are needed unless the store stalls, and then requests wait in a queue, as the schedule counts. */
+    /**
+     * Number of search threads. If a stall occupies them all, requests queue and the wait counts towards their
+     * latency.
+     */
     private static final int SEARCHERS = 8;
 
     private final Store store;
@@ -44,7 +50,7 @@ final class StoreRun implements AutoCloseable {
         }
     }
 
-    /** Stores every row once, from several sessions; returns the seconds. */
+    /** Upserts every row once from several sessions and returns the elapsed seconds. */
     double loadAll() {
         AtomicLong next = new AtomicLong();
         long beginNs = System.nanoTime();
@@ -52,14 +58,17 @@ final class StoreRun implements AutoCloseable {
         return (System.nanoTime() - beginNs) / 1e9;
     }
 
-    /** Stores more points, of the same rows, as fast as they are taken, until told otherwise; returns how many. */
+    /**
+     * Inserts the dataset's rows under new ids as fast as possible until stopped. Returns the number of points
+     * written.
+     */
     long load(LongPredicate ended) {
         long before = nextId.get();
         write(WRITERS, nextId, ended);
         return nextId.get() - before;
     }
 
-    /** Stores so many points a second, of the same rows, until told otherwise; returns how many. */
+    /** Inserts the dataset's rows under new ids at a fixed rate until stopped. Returns the number of points written. */
     long load(int perSecond, LongPredicate ended) {
         long before = nextId.get();
         long beginNs = System.nanoTime();
@@ -73,7 +82,7 @@ final class StoreRun implements AutoCloseable {
         return nextId.get() - before;
     }
 
-    /** Each writer takes the next batch of ids and stores it, until the condition holds for its first id. */
+    /** Runs writers that each claim and upsert batches of ids until the stop condition holds for the next id. */
     private void write(int writers, AtomicLong next, LongPredicate ended) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(writers)) {
@@ -107,9 +116,9 @@ final class StoreRun implements AutoCloseable {
     }
 
     /**
-     * Takes the narrowest search that finds enough, or the widest.
+     * Selects the smallest {@code ef} that reaches the target recall, or the largest if none does.
      *
-     * @return its recall
+     * @return the recall at the selected value
      */
     double chooseWidth(double enough) {
         double recall = 0;
@@ -138,7 +147,7 @@ final class StoreRun implements AutoCloseable {
 
     Outcome searchAtMost(int inFlight, double seconds) {
         ClosedLoop loop = new ClosedLoop(inFlight, number -> searching(found -> 0, number));
-        loop.run(seconds / 4); // warms up
+        loop.run(seconds / 4); // warm-up
         return loop.run(seconds);
     }
 
@@ -153,13 +162,13 @@ final class StoreRun implements AutoCloseable {
     private CompletableFuture<Integer> searching(OfFound then, long query) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    // There are as many sessions as threads.
+                    // The pool has one session per thread, so it cannot be empty here.
                     Session session = sessions.remove();
                     try {
                         int[] found = new int[K];
                         int count = session.search(corpus.query(query), width, found);
                         if (count != K) {
-                            throw new IOException("found " + count + " points instead of " + K);
+                            throw new IOException("search returned " + count + " points, expected " + K);
                         }
                         return then.count(found);
                     } catch (IOException failed) {

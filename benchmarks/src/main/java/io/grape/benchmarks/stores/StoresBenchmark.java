@@ -19,13 +19,13 @@ import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The same points, searches and writes for each store, one after the other on the same machine. */
+/** Runs the same dataset and workloads against each vector store, sequentially on the same machine. */
 public final class StoresBenchmark {
     private static final int PACED_POINTS_PER_SECOND = 1_000;
     private static final int REPLICAS = 3;
     private static final List<Column> COLUMNS = List.of(
             Column.higher("points/s", 0),
-            Column.higher("points/s, until in the index", 0),
+            Column.higher("points/s, including indexing", 0),
             Column.higher("recall@10", 3),
             Column.higher("searches/s", 0),
             Column.lower("idle p50 ms", 2),
@@ -45,14 +45,14 @@ public final class StoresBenchmark {
     private final Report report;
 
     /**
-     * How much of it, and with whom.
+     * Benchmark parameters.
      *
-     * @param seconds  of each load
-     * @param inFlight searches at once, closed loop
-     * @param rate     searches a second on a schedule
-     * @param recall   that a store is given width for, where it has one to give
-     * @param postgres directory of PostgreSQL's programs, or null
-     * @param redis    directory of Redis's programs, or null
+     * @param seconds duration of each workload
+     * @param inFlight concurrent searches in the closed-loop workload
+     * @param rate searches per second in the open-loop workloads
+     * @param recall target recall for stores whose {@code ef} is tuned
+     * @param postgres directory of the PostgreSQL binaries, or null to skip PostgreSQL
+     * @param redis directory of the Redis binaries, or null to skip Redis
      */
     public record Settings(
             double seconds,
@@ -72,31 +72,27 @@ public final class StoresBenchmark {
         this.settings = settings;
         this.progress = progress;
         this.report = new Report(
-                        "Stores of vectors, " + set.name() + ", " + set.rows() + " points of " + set.dimension(),
+                        "Vector stores, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
                         COLUMNS)
                 .facts(Machine.describe(home))
-                .fact("durability", "whoever writes waits for a disk; Grape with " + REPLICAS + " replicas for two")
+                .fact("durability", "writes wait for fsync; Grape with " + REPLICAS + " replicas waits for fsync on two nodes")
                 .fact(
                         "writes",
-                        StoreRun.WRITERS + " sessions, batches of " + StoreRun.BATCH
-                                + ", the next when one is acknowledged; paced: " + PACED_POINTS_PER_SECOND
-                                + " points a second from one session")
+                        StoreRun.WRITERS + " sessions, batches of " + StoreRun.BATCH + ", closed loop; paced: " + PACED_POINTS_PER_SECOND + " points per second from one session")
                 .fact(
                         "searches",
-                        "k " + StoreRun.K + "; searches/s with " + settings.inFlight()
-                                + " at once; latencies of " + settings.rate()
-                                + " a second on a schedule, from the intended time, while nothing is written, while points are paced, and in bulk")
+                        "k " + StoreRun.K + "; throughput with " + settings.inFlight() + " in flight; open-loop latency at " + settings.rate() + " per second with no writes, paced writes and bulk writes")
                 .fact(
                         "width",
-                        "the first of a store's steps with a recall of " + settings.recall() + ", Grape's is its own");
+                        "smallest ef that reaches recall " + settings.recall() + "; Grape uses its default");
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
-     * @param set       prepared
-     * @throws IOException if a store cannot be started, or fails
+     * @param directory working directory on the disk under test; deleted afterwards
+     * @param set prepared dataset
+     * @throws IOException if a store cannot be started or fails
      */
     public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
             throws IOException {
@@ -115,7 +111,7 @@ public final class StoresBenchmark {
                 report.fact(store.name(), store.settings());
                 measure(store);
             } catch (PostgresStore.NoVectorsException absent) {
-                say(absent.getMessage() + "; it is left out");
+                say(absent.getMessage() + "; skipping PostgreSQL");
                 report.fact("left out", String.valueOf(absent.getMessage()));
             }
             Directories.remove(own);
@@ -139,18 +135,18 @@ public final class StoresBenchmark {
     }
 
     private void measure(Store store) throws IOException {
-        say(store.name() + ": takes " + set.rows() + " points");
+        say(store.name() + ": loading " + set.rows() + " points");
         try (StoreRun run = new StoreRun(store, corpus)) {
             double loaded = run.loadAll();
             long beginNs = System.nanoTime();
             double indexed = loaded + (store.complete() - beginNs) / 1e9;
             double recall = run.chooseWidth(settings.recall());
-            report.fact(store.name() + ", width", run.width() == 0 ? "its own" : Integer.toString(run.width()));
-            say(store.name() + ": is searched, recall " + recall);
+            report.fact(store.name() + ", width", run.width() == 0 ? "default" : Integer.toString(run.width()));
+            say(store.name() + ": searching at recall " + recall);
             Outcome most = run.searchAtMost(settings.inFlight(), settings.seconds());
-            run.searchEvery(settings.rate(), settings.seconds() / 4); // settles
+            run.searchEvery(settings.rate(), settings.seconds() / 4); // let the store settle
             Beside idle = beside(run, ended -> 0);
-            say(store.name() + ": is searched while points are written");
+            say(store.name() + ": searching during writes");
             Beside paced = beside(run, ended -> run.load(PACED_POINTS_PER_SECOND, ended));
             Beside bulk = beside(run, run::load);
             report.row(
@@ -165,17 +161,17 @@ public final class StoresBenchmark {
                     paced.p99() / idle.p99(),
                     bulk.p99(),
                     bulk.p99() / idle.p99(),
-                    bulk.points() / bulk.searches().untilAnswered(), // as long as one waits, writes go on
+                    bulk.points() / bulk.searches().untilAnswered(), // writes continue until the last search completes
                     most.failed() + idle.failed() + paced.failed() + bulk.failed(),
                     store.residentBytes() / (1 << 20));
         }
     }
 
     /**
-     * What became of searches beside something else.
+     * The result of a mixed search and write workload.
      *
-     * @param searches on a schedule
-     * @param points   written meanwhile
+     * @param searches open-loop search results
+     * @param points number of points written concurrently
      */
     private record Beside(Outcome searches, long points) {
         double p99() {

@@ -1,8 +1,8 @@
 /**
- * The same work for stores of vectors that people run: PostgreSQL with pgvector, Redis with its vector sets, and Grape. Each is started here,
- * fed, searched while nothing else happens, and searched while points are written.
+ * Compares Grape with PostgreSQL (pgvector) and Redis (vector sets). Each store is started locally, loaded, and then
+ * searched with and without concurrent writes.
  *
- * <p>One thread conducts; each session with a store is a thread's own, and waits for its answers as most programs do.
+ * <p>The calling thread drives the benchmark. Worker threads use blocking sessions, as most applications do.
  */
 @NullMarked
 package io.grape.benchmarks.stores;

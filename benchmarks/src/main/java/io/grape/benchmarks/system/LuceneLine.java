@@ -3,15 +3,15 @@ package io.grape.benchmarks.system;
 import java.util.Optional;
 
 /**
- * A row of figures as the process with Lucene prints it.
+ * One result, which the Lucene process reports as a line of text.
  *
- * @param what      that was done
- * @param perSecond points stored, or searches answered
- * @param p50       milliseconds
- * @param p99       milliseconds
- * @param p999      milliseconds
- * @param failed    searches without an answer
- * @param extra     recall of searches, segments after ingestion
+ * @param what name of the measured operation
+ * @param perSecond points or searches per second
+ * @param p50 median latency
+ * @param p99 99th percentile latency
+ * @param p999 99.9th percentile latency
+ * @param failed number of failed searches
+ * @param extra recall for a search result, or segment count for an ingest result
  */
 record LuceneLine(String what, double perSecond, double p50, double p99, double p999, long failed, double extra) {
     private static final String MARK = "LUCENE";

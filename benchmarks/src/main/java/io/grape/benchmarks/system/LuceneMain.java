@@ -15,10 +15,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The process that does with Lucene what nodes do: stores points by id, and searches. Its lines are read by {@code SystemBenchmark}.
+ * Child process that runs the ingest and search workloads on Lucene and prints the results for
+ * {@code SystemBenchmark}.
  *
- * <p>Arguments: set, dimension, rows, queries, directory of the set, directory of the index, seconds of each search, threads, whether inner
- * products count, then a width of the search for each row.
+ * <p>Arguments: dataset name, dimension, row count, query count, dataset directory, index directory, seconds per
+ * search workload, thread count, metric, then the {@code ef} values to measure.
  */
 final class LuceneMain {
     private static final int K = 10;
@@ -45,7 +46,7 @@ final class LuceneMain {
             }
             pool.shutdown();
             if (!pool.awaitTermination(1, TimeUnit.MINUTES)) {
-                throw new IOException("a search does not end");
+                throw new IOException("searches did not finish within 1 minute");
             }
         }
     }
@@ -76,7 +77,7 @@ final class LuceneMain {
         ClosedLoop loop = new ClosedLoop(
                 threads,
                 number -> CompletableFuture.runAsync(() -> store.searchOnce(corpus.query(number), width), pool));
-        loop.run(seconds / 4); // warms up, as the nodes do
+        loop.run(seconds / 4); // same warm-up as for Grape
         Outcome outcome = loop.run(seconds);
         System.out.println(new LuceneLine(
                         "ef " + width,

@@ -27,8 +27,10 @@ import org.apache.lucene.store.MMapDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Points by id in Lucene, as an application would keep them: updates by term, its own merge policy, one commit at the end. One thread writes;
- * any searches once it is {@link #open}.
+ * Stores points in Lucene as a typical application would: updates by id term, the default merge policy and one final
+ * commit.
+ *
+ * <p>Writes are single-threaded. Searches are thread-safe after {@link #open}.
  */
 final class LuceneStore implements AutoCloseable {
     private static final int M = 16;
@@ -73,7 +75,7 @@ final class LuceneStore implements AutoCloseable {
         writer.commit();
     }
 
-    /** Makes what was written visible; returns the number of segments. */
+    /** Opens a reader on the documents written so far and returns the number of segments. */
     int open() throws IOException {
         DirectoryReader opened = DirectoryReader.open(writer);
         reader = opened;
@@ -84,12 +86,12 @@ final class LuceneStore implements AutoCloseable {
     private IndexSearcher opened() {
         IndexSearcher open = searcher;
         if (open == null) {
-            throw new IllegalStateException("not open");
+            throw new IllegalStateException("index is not open");
         }
         return open;
     }
 
-    /** Searches and looks up the ids; returns how many there are. */
+    /** Searches, resolves the hits to point ids and returns their number. */
     int search(float[] query, int width, int[] found) throws IOException {
         IndexSearcher open = opened();
         ScoreDoc[] near = open.search(new KnnFloatVectorQuery(VECTOR, query, width), found.length).scoreDocs;
@@ -100,19 +102,19 @@ final class LuceneStore implements AutoCloseable {
             NumericDocValues numbers = leaf.reader().getNumericDocValues(NUMBER);
             int inLeaf = near[i].doc - leaf.docBase;
             if (numbers == null || !numbers.advanceExact(inLeaf)) {
-                throw new IOException("document " + near[i].doc + " has no number");
+                throw new IOException("document " + near[i].doc + " has no id doc value");
             }
             found[i] = (int) numbers.longValue();
         }
         return near.length;
     }
 
-    /** As {@link #search}, for threads of a pool. */
+    /** Runs {@link #search} and discards the hits. Throws only unchecked exceptions, for use in an executor. */
     void searchOnce(float[] query, int width) {
         try {
             int count = search(query, width, new int[10]);
             if (count == 0) {
-                throw new IllegalStateException("nothing found");
+                throw new IllegalStateException("search returned no results");
             }
         } catch (IOException ex) {
             throw new UncheckedIOException(ex);

@@ -11,7 +11,7 @@ import io.grape.client.SearchResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What benchmarks of the system do with the nodes. One thread, except where it says so. */
+/** Ingest and search operations that the system benchmark runs against a Grape cluster. Not thread-safe. */
 final class Nodes {
     static final int K = 10;
 
@@ -27,7 +27,7 @@ final class Nodes {
         this.corpus = corpus;
     }
 
-    /** Stores every row once; returns how long that took, in seconds. */
+    /** Upserts every row once and returns the elapsed seconds. */
     double ingestAll() {
         long beginNs = System.nanoTime();
         float[] vector = new float[corpus.set().dimension()];
@@ -38,7 +38,7 @@ final class Nodes {
         return (System.nanoTime() - beginNs) / 1e9;
     }
 
-    /** Waits until every point is in a graph; returns how long that took, in seconds. */
+    /** Waits until every point is indexed and returns the elapsed seconds. */
     double awaitLinked() {
         long beginNs = System.nanoTime();
         return (cluster.awaitLinked(BenchCluster.PATIENCE.multipliedBy(6)) - beginNs) / 1e9;
@@ -48,7 +48,7 @@ final class Nodes {
         return client.searchAsync(collection, corpus.query(number), K, consistency);
     }
 
-    /** Returns the share of true neighbours that are found, over all queries. */
+    /** Returns the mean recall over all queries. */
     double recall(Consistency consistency) {
         long hits = 0;
         int[] found = new int[K];

@@ -26,9 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Ingestion and search through three replicas, compared with Lucene in a single process.
- */
+/** Measures ingest and search on three Grape replicas and compares them with Lucene in a single process. */
 public final class SystemBenchmark {
     private static final List<String> LUCENE_HEAP = List.of("-Xms64m", "-Xmx2g");
     private static final List<Integer> LUCENE_WIDTHS = List.of(32, 64, 128);
@@ -49,11 +47,11 @@ public final class SystemBenchmark {
     private final PrintWriter progress;
 
     /**
-     * How much of it.
+     * Benchmark parameters.
      *
-     * @param seconds  of each load
-     * @param inFlight searches at once, closed loop
-     * @param lucene   whether Lucene runs too
+     * @param seconds duration of each workload
+     * @param inFlight concurrent searches, closed loop
+     * @param lucene whether to also measure Lucene
      */
     public record Settings(double seconds, int inFlight, boolean lucene) {}
 
@@ -64,10 +62,10 @@ public final class SystemBenchmark {
     }
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @param directory on the disk to measure; what is made there is removed
-     * @param set       prepared
+     * @param directory working directory on the disk under test; deleted afterwards
+     * @param set prepared dataset
      * @throws IOException if a process fails
      */
     public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
@@ -83,15 +81,14 @@ public final class SystemBenchmark {
     private Report measure(Path home) throws IOException {
         Corpus corpus = Corpus.open(set);
         Report report = new Report(
-                        "The whole system, " + set.name() + ", " + set.rows() + " points of " + set.dimension(),
+                        "End to end, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
                         COLUMNS)
                 .facts(Machine.describe(home))
-                .fact("ours", "3 processes on this machine, policy force, a group for each, heap 512 MiB each")
-                .fact("ingestion", "batches of 128 points, 32 in flight, acknowledged by a majority of disks")
+                .fact("ours", "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
+                .fact("ingestion", "batches of 128 points, 32 in flight, acknowledged after fsync on a majority")
                 .fact(
                         "searches",
-                        "k " + Nodes.K + ", " + settings.inFlight() + " in flight, closed loop, " + settings.seconds()
-                                + " s each, the node's own width");
+                        "k " + Nodes.K + ", " + settings.inFlight() + " in flight, closed loop, " + settings.seconds() + " s each, default ef");
         if (settings.lucene()) {
             lucene(home, report);
         }
@@ -100,14 +97,14 @@ public final class SystemBenchmark {
             CollectionInfo collection = cluster.collection(
                     client, "points", set.dimension(), set.angular() ? Metric.COSINE : Metric.EUCLIDEAN);
             Nodes nodes = new Nodes(cluster, client, collection, corpus);
-            say("ingestion of " + set.rows() + " points begins");
+            say("Ingesting " + set.rows() + " points");
             double seconds = nodes.ingestAll();
             row(report, "Grape, ingestion, x3, force", set.rows() / seconds, seconds);
-            say("ingestion took " + seconds + " s; now the graphs are completed");
+            say("Ingest took " + seconds + " s; waiting for indexing");
             double linked = nodes.awaitLinked();
             row(
                     report,
-                    "Grape, ingestion until every point is linked",
+                    "Grape, ingestion including indexing",
                     set.rows() / (seconds + linked),
                     seconds + linked);
             searches(report, nodes, client, collection);
@@ -127,7 +124,7 @@ public final class SystemBenchmark {
 
     private void searches(
             Report report, Nodes nodes, GrapeClient client, CollectionInfo collection) {
-        // The same point once more: its position is the newest there is.
+        // Write one extra point to obtain a recent log position for at-least reads.
         float[] first = new float[set.dimension()];
         first[0] = 1;
         WriteResult newest = client.upsert(collection, new PointBatch(set.dimension()).add(set.rows(), first));
@@ -136,10 +133,10 @@ public final class SystemBenchmark {
         levels.put("at least a position", Consistency.atLeast(newest.position()));
         levels.put("local", Consistency.LOCAL);
         levels.forEach((name, level) -> {
-            say("searches, " + name);
+            say("Searching with consistency: " + name);
             double recall = nodes.recall(level);
             ClosedLoop loop = new ClosedLoop(settings.inFlight(), number -> nodes.search(number, level));
-            loop.run(settings.seconds() / 4); // warms up
+            loop.run(settings.seconds() / 4); // warm-up
             Outcome outcome = loop.run(settings.seconds());
             double[] figures = Nodes.figures(outcome);
             report.row(
@@ -156,7 +153,7 @@ public final class SystemBenchmark {
     }
 
     private void lucene(Path home, Report report) throws IOException {
-        say("Lucene, in a process of its own");
+        say("Running Lucene in a separate process");
         List<String> arguments = new ArrayList<>(List.of(
                 set.name(),
                 Integer.toString(set.dimension()),
@@ -176,8 +173,7 @@ public final class SystemBenchmark {
                     if (figures.what().equals("ingest")) {
                         report.fact(
                                 "Lucene",
-                                "10.6, HNSW M 16, build beam 100, updates by id from one thread, one commit at the end, "
-                                        + (int) figures.extra() + " segments, heap 2 GiB");
+                                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, " + (int) figures.extra() + " segments, heap 2 GiB");
                         row(
                                 report,
                                 "Lucene, ingestion, x1, one commit",

@@ -1,8 +1,8 @@
 /**
- * The whole system: points of a real set through three replicas, searches at each consistency, the same operations over Lucene in one
- * process without replication.
+ * End-to-end benchmark: ingests a real dataset into three replicas and searches at each consistency level.
+ * Unreplicated Lucene is the baseline.
  *
- * <p>One thread conducts; Lucene runs in a process of its own, {@code LuceneMain}.
+ * <p>The calling thread drives the benchmark. Lucene runs in a child process, {@code LuceneMain}.
  */
 @NullMarked
 package io.grape.benchmarks.system;

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * What building an index took, kept beside it so that searches may be measured later.
+ * The cost of building an index. Stored next to the index so that searches can be measured in a later run.
  *
- * @param wallSeconds  by the clock, reading the rows and saving the index included
- * @param cpuSeconds   of all threads of the process
- * @param bytes        of the files
- * @param loadAverage  of the machine when it began; NaN if not known
+ * @param wallSeconds elapsed time, including reading the vectors and saving the index
+ * @param cpuSeconds CPU time of the whole process
+ * @param bytes total size of the index files
+ * @param loadAverage system load average at the start of the build, or NaN if unknown
  */
 record BuiltIndex(double wallSeconds, double cpuSeconds, double bytes, double loadAverage) {
     private static final String FILE = "build.properties";
@@ -24,7 +24,7 @@ record BuiltIndex(double wallSeconds, double cpuSeconds, double bytes, double lo
         return Files.exists(contender.directory(set).resolve(FILE));
     }
 
-    /** Removes an index. */
+    /** Deletes the files of an index. */
     static void discard(Contender contender, VectorSet set) throws IOException {
         Path directory = contender.directory(set);
         if (Files.isDirectory(directory)) {

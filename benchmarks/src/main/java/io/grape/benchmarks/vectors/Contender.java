@@ -7,27 +7,27 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An index to be built and searched.
+ * A vector index implementation under test.
  *
- * @param label   in the tables
- * @param engine  names its directory
- * @param threads that build it
- * @param driver  the command that starts its driver, without the driver's arguments
+ * @param label name shown in reports
+ * @param engine implementation name, used for the index directory
+ * @param threads number of threads that build the index
+ * @param driver command that starts the driver process, without the driver's arguments
  */
 record Contender(String label, String engine, int threads, List<String> driver) {
-    /** Ours is told apart from peers by this. */
+    /** The name that distinguishes Grape from the baselines. */
     static final String OURS = "grape";
 
     boolean isOurs() {
         return engine.equals(OURS);
     }
 
-    /** Where its index lies. */
+    /** Returns the index directory for a dataset. */
     Path directory(VectorSet set) {
         return set.directory().resolve(threads == 1 ? engine : engine + "-" + threads);
     }
 
-    /** The whole command line. */
+    /** Returns the full command line of the driver process. */
     List<String> command(String mode, VectorSet set) {
         List<String> command = new ArrayList<>(driver);
         command.addAll(List.of(

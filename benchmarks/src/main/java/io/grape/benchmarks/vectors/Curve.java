@@ -8,20 +8,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** What one contender did at each beam, over all rounds. */
+/** Recall, throughput and latency of one engine at each {@code ef}, aggregated over all rounds. */
 final class Curve {
     private final String label;
     private final List<Tally> tallies = new ArrayList<>();
 
     /**
-     * A beam's figures, or figures between those of two beams.
+     * Results measured at one {@code ef}, or interpolated between two.
      *
-     * @param recall           share of the true ten that were found
-     * @param perSecond        queries a second, the median round by the wall clock
-     * @param perCpuSecond     queries a second of processor time, the median round
-     * @param p50Us            half of the queries took no longer
-     * @param p99Us            99 of 100 took no longer
-     * @param steadyP99Us      the same of each query's median round: without what the machine did to single ones
+     * @param recall recall@10
+     * @param perSecond queries per wall-clock second, median across rounds
+     * @param perCpuSecond queries per CPU second, median across rounds
+     * @param p50Us median latency
+     * @param p99Us 99th percentile latency
+     * @param steadyP99Us 99th percentile of the per-query median latencies, which filters out system noise
      */
     record Point(
             int beam,
@@ -32,7 +32,7 @@ final class Curve {
             double p99Us,
             double steadyP99Us) {}
 
-    /** All rounds at one beam. */
+    /** Samples from all rounds at one {@code ef}. */
     private static final class Tally {
         private final int beam;
         private final Histogram latencyNs = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
@@ -77,7 +77,7 @@ final class Curve {
         return label;
     }
 
-    /** Adds a round at the beam of a place. */
+    /** Records one round for the {@code ef} value at the given index. */
     void add(int place, DriverProcess.Pass pass, double recall) {
         Tally tally = tallies.get(place);
         int queries = pass.latenciesNs().length;
@@ -90,7 +90,7 @@ final class Curve {
         }
     }
 
-    /** The figures of each beam that was run. */
+    /** Returns one point per measured {@code ef}. */
     List<Point> points() {
         return tallies.stream()
                 .filter(tally -> !tally.perSecond.isEmpty())
@@ -99,8 +99,8 @@ final class Curve {
     }
 
     /**
-     * The figures at a recall, by a straight line between the logarithms of those of the beams on either side; of the narrowest
-     * beam where that finds more already, and NaN where none finds as much.
+     * Returns the results at a target recall by log-linear interpolation between the neighbouring points. Returns the
+     * lowest-recall point if it already meets the target, or NaN values if no point does.
      */
     Point at(double recall) {
         List<Point> points = new ArrayList<>(points());

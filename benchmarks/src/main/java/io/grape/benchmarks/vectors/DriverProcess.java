@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The other end of a driver's lines. One thread. */
+/** Controls an index driver process through its line protocol. Not thread-safe. */
 final class DriverProcess implements AutoCloseable {
     private final Contender contender;
     private final VectorSet set;
@@ -24,10 +24,10 @@ final class DriverProcess implements AutoCloseable {
     private final Writer commands;
     private final ShutdownHook hook;
 
-    /** What a driver says it spent. */
+    /** Wall-clock and CPU time reported by a driver. */
     record Spent(long wallNs, long cpuNs) {}
 
-    /** What a pass over all queries gave: row numbers and nanoseconds of each. */
+    /** The result ids and latencies from one pass over all queries. */
     @SuppressWarnings("ArrayRecordComponent") // read once, by one caller
     record Pass(Spent spent, int[] found, long[] latenciesNs) {}
 
@@ -35,25 +35,25 @@ final class DriverProcess implements AutoCloseable {
         this.contender = contender;
         this.set = set;
         Files.createDirectories(contender.directory(set));
-        // What libraries log goes beside the index.
+        // Library logs are written to the index directory.
         Path log = contender.directory(set).resolve("driver.log");
         this.process = new ProcessBuilder(contender.command(mode, set))
                 .redirectError(ProcessBuilder.Redirect.to(log.toFile()))
                 .start();
-        // One that builds does not read its input, and would go on for minutes.
+        // A driver does not read stdin during a build, so it could outlive this JVM by minutes.
         this.hook = ShutdownHook.add("end-driver", process::destroyForcibly);
         this.in = process.inputReader(StandardCharsets.US_ASCII);
         this.commands = process.outputWriter(StandardCharsets.US_ASCII);
     }
 
-    /** Builds an index, in place of one that may be there. */
+    /** Builds an index, replacing any existing one. */
     static Spent build(Contender contender, VectorSet set) throws IOException {
         try (DriverProcess driver = new DriverProcess(contender, set, "build")) {
             return driver.spent("@built");
         }
     }
 
-    /** Starts a driver that searches. */
+    /** Starts a driver in search mode and waits until it is ready. */
     static DriverProcess serve(Contender contender, VectorSet set) throws IOException {
         DriverProcess driver = new DriverProcess(contender, set, "serve");
         try {
@@ -69,7 +69,7 @@ final class DriverProcess implements AutoCloseable {
         return contender;
     }
 
-    /** Asks all queries once. */
+    /** Runs every query once. */
     Pass search(int beam) throws IOException {
         commands.write("search " + beam + "\n");
         commands.flush();
@@ -88,7 +88,7 @@ final class DriverProcess implements AutoCloseable {
         return new Pass(spent, found, latencies);
     }
 
-    /** Resident bytes of the driver, mapped files included; NaN where the system does not tell. */
+    /** Returns the driver's resident set size, including mapped files, or NaN if unavailable. */
     double residentBytes() throws IOException {
         Path status = Path.of("/proc", Long.toString(process.pid()), "status");
         if (!Files.isReadable(status)) {
@@ -107,7 +107,7 @@ final class DriverProcess implements AutoCloseable {
         return new Spent(Long.parseLong(words.get(1)), Long.parseLong(words.get(2)));
     }
 
-    /** The next line that begins with a word; libraries may print others. */
+    /** Returns the next line with the given prefix, skipping any output from libraries. */
     private String answer(String word) throws IOException {
         List<String> others = new ArrayList<>();
         for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -116,8 +116,7 @@ final class DriverProcess implements AutoCloseable {
             }
             others.add(line);
         }
-        throw new IOException("the driver of " + contender.label() + " ended; see "
-                + contender.directory(set).resolve("driver.log") + " and: " + others);
+        throw new IOException("the " + contender.label() + " driver exited unexpectedly; see " + contender.directory(set).resolve("driver.log") + "; output: " + others);
     }
 
     @Override

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds or makes the drivers of the contenders that this machine can run, and says why others are absent. */
+/** Locates or compiles the drivers that can run on this machine, and reports why any others are skipped. */
 final class Drivers {
-    /** The contenders that may be asked for beside ours. */
+    /** The engines that Grape can be compared with. */
     static final List<String> PEERS = List.of("lucene", "jvector", "hnswlib", "usearch");
 
     private static final Path SOURCES = Path.of("benchmarks", "src", "main", "native");
@@ -29,11 +29,11 @@ final class Drivers {
         this.out = out;
     }
 
-    /** Ours, built by one thread and by two, and those of the peers that are there. */
+    /** Returns Grape with one and with two build threads, followed by the requested baselines that are available. */
     List<Contender> find(List<String> peers) throws IOException {
         List<Contender> contenders = new ArrayList<>();
         contenders.add(new Contender("grape", Contender.OURS, 1, java(Contender.OURS)));
-        contenders.add(new Contender("grape, built by 2", Contender.OURS, 2, java(Contender.OURS)));
+        contenders.add(new Contender("grape, 2 build threads", Contender.OURS, 2, java(Contender.OURS)));
         for (String peer : peers) {
             if (peer.isBlank()) {
                 continue;
@@ -42,7 +42,7 @@ final class Drivers {
                 case "lucene", "jvector" -> java(peer);
                 case "hnswlib" -> hnswlib();
                 case "usearch" -> usearch();
-                default -> throw new IllegalArgumentException(peer + " is none of " + PEERS);
+                default -> throw new IllegalArgumentException("unknown engine " + peer + "; expected one of " + PEERS);
             };
             if (!driver.isEmpty()) {
                 contenders.add(new Contender(peer, peer, 1, driver));
@@ -51,7 +51,10 @@ final class Drivers {
         return contenders;
     }
 
-    /** This JVM's flags, but a heap and a collector of their own, the same for ours and the peers on the JVM. */
+    /**
+     * Returns the command for a JVM driver. It inherits this JVM's flags, except for heap and GC settings, which are
+     * fixed for all engines.
+     */
     private static List<String> java(String name) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -72,7 +75,7 @@ final class Drivers {
             return absent("hnswlib", HNSWLIB_HEADER + " is missing (Debian: libhnswlib-dev)");
         }
         if (!isOnPath("g++")) {
-            return absent("hnswlib", "there is no g++");
+            return absent("hnswlib", "g++ is not on the PATH");
         }
         Processes.run(List.of(
                 "g++",
@@ -96,14 +99,14 @@ final class Drivers {
             return absent("usearch", "run npm install usearch@2.25.3 in " + work);
         }
         if (!isOnPath("node")) {
-            return absent("usearch", "there is no node");
+            return absent("usearch", "Node.js (node) is not on the PATH");
         }
         Path script = home.resolve(SOURCES).resolve("usearch_contender.js");
         return List.of("node", script.toString(), installed.toAbsolutePath().toString());
     }
 
     private List<String> absent(String name, String why) {
-        out.println(name + " is absent: " + why);
+        out.println("Skipping " + name + ": " + why);
         return List.of();
     }
 

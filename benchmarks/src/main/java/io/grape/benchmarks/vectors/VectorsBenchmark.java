@@ -9,35 +9,35 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@code grape bench vectors} does, after its options were read. */
+/** Implements {@code grape bench vectors}: prepares a dataset, builds the indexes and measures searches. */
 public final class VectorsBenchmark {
     private VectorsBenchmark() {}
 
-    /** Which part of the work to do. */
+    /** The phases to run. */
     public enum Phase {
-        /** Build every index again, and measure it. */
+        /** Rebuilds every index and measures the build. */
         BUILD,
-        /** Search what is built. */
+        /** Searches the existing indexes. */
         SEARCH,
-        /** Build what is not built, then search. */
+        /** Builds any missing indexes, then searches. */
         ALL
     }
 
     /**
-     * What to run.
+     * Benchmark parameters.
      *
-     * @param set   name of the set
-     * @param rows  most rows of it
-     * @param peers to be run beside ours
-     * @param home  of the program: sources of drivers and the fetched data are found from there
-     * @param work  where sets and indexes are kept
+     * @param set dataset name
+     * @param rows maximum number of rows to use
+     * @param peers engines to compare Grape with
+     * @param home repository root, used to locate driver sources and downloaded data
+     * @param work directory for prepared datasets and indexes
      */
     public record Plan(String set, int rows, List<String> peers, Phase phase, Path home, Path work, boolean quick) {}
 
     /**
-     * Runs it.
+     * Runs the benchmark.
      *
-     * @return the result; none if only the building was asked for
+     * @return the results, or empty if only the build phase was requested
      * @throws IOException if files are missing or a driver fails
      */
     public static Optional<VectorsResult> run(Plan plan, PrintWriter out) throws IOException {

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Builds what is not built, and searches in turns: in each round every contender is asked all queries at a beam before the next
- * beam, so that what else the machine does hits all alike. The first round of each warms up and is not counted, and neither is a pass
- * before each pass that is: ten queries that find the caches full of another's vectors would be the 99th percentile of a thousand.
+ * Builds indexes and measures their search performance.
+ *
+ * <p>Engines are interleaved: each runs all queries at one {@code ef} before any moves on to the next, so background
+ * noise affects them equally. After an initial warm-up, every measured pass is also preceded by an unmeasured one.
+ * Otherwise, the first few queries would run on CPU caches filled by another engine and dominate the p99 latency.
  */
 public final class VectorsComparison {
     private static final int[] BEAMS = {
@@ -24,11 +26,11 @@ public final class VectorsComparison {
     };
     private static final int[] FEW_BEAMS = {10, 20, 40, 80, 160, 320, 640};
     private static final int ROUNDS = 5;
-    /** Of each contender, native ones too, so that all are treated alike. */
+    /** Warm-up time per engine. Also applies to native engines, for fairness. */
     private static final long WARM_UP_NS = 5_000_000_000L;
 
     private static final long QUICK_WARM_UP_NS = 500_000_000L;
-    /** A beam that finds this much is the last one. */
+    /** The sweep stops at the first {@code ef} that reaches this recall. */
     private static final double ENOUGH = 0.995;
 
     private final VectorSet set;
@@ -43,7 +45,7 @@ public final class VectorsComparison {
         this.quick = quick;
     }
 
-    /** Builds indexes one after another; those that are there only if told to. */
+    /** Builds the indexes sequentially, keeping existing ones unless a rebuild is requested. */
     void build(boolean again) throws IOException {
         for (Contender contender : contenders) {
             if (again || !BuiltIndex.exists(contender, set)) {
@@ -52,14 +54,14 @@ public final class VectorsComparison {
                 DriverProcess.Spent spent = DriverProcess.build(contender, set);
                 BuiltIndex.write(contender, set, spent, load);
                 out.printf(
-                        "%s: %s built in %.1f s, %.1f s of processor time, load %.1f%n",
+                        "%s: %s built in %.1f s, CPU time %.1f s, load average %.1f%n",
                         set.name(), contender.label(), spent.wallNs() / 1e9, spent.cpuNs() / 1e9, load);
                 out.flush();
             }
         }
     }
 
-    /** Searches all that are built. */
+    /** Measures searches on every index that has been built. */
     VectorsResult search() throws IOException {
         int[] truth = truth();
         int[] beams = quick ? FEW_BEAMS : BEAMS;
@@ -111,8 +113,8 @@ public final class VectorsComparison {
     }
 
     /**
-     * Asks every contender at every beam up to the first that finds enough, and again until it had the time that a compiler needs;
-     * returns the place of that beam.
+     * Sweeps each engine up to the first {@code ef} that reaches {@link #ENOUGH}, repeating until the warm-up time
+     * has elapsed. Returns the index of that {@code ef} for each engine.
      */
     private int[] warmUp(List<DriverProcess> drivers, int[] beams, int[] truth) throws IOException {
         long warmUpNs = quick ? QUICK_WARM_UP_NS : WARM_UP_NS;

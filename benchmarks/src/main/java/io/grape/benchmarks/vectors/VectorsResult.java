@@ -13,24 +13,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Everything that was found out about a set, as tables. */
+/** The index benchmark results for one dataset. */
 public record VectorsResult(
         VectorSet set,
         Map<Contender, Curve> curves,
         Map<Contender, BuiltIndex> built,
         Map<Contender, Double> residentBytes) {
-    /** Recalls at which contenders are compared. */
+    /** Recall levels at which engines are compared. */
     static final double[] RECALLS = {0.90, 0.95, 0.99};
 
     private static final double MB = 1e6;
     private static final double LEAST_DRAWN = 0.8;
 
-    /** Name of the set. */
+    /** Returns the dataset name. */
     public String name() {
         return set.name();
     }
 
-    /** The tables: at equal recall, build and memory, all beams. */
+    /** Returns three reports: performance at equal recall, build cost and memory, and the full {@code ef} sweep. */
     public List<Report> reports() throws IOException {
         return List.of(atEqualRecall(), buildAndMemory(), allBeams());
     }
@@ -40,54 +40,53 @@ public record VectorsResult(
                 .facts(Machine.describe(set.directory()))
                 .fact(
                         "vectors",
-                        set.rows() + " of " + set.dimension() + " components, "
-                                + set.metric().name().toLowerCase(Locale.ROOT))
-                .fact("queries", set.queries() + " held out, one at a time, one thread; the ten nearest");
+                        set.rows() + " with " + set.dimension() + " dimensions, " + set.metric().name().toLowerCase(Locale.ROOT))
+                .fact("queries", set.queries() + " held out, run sequentially on one thread, k 10");
     }
 
     private Report atEqualRecall() throws IOException {
         List<Column> columns = new ArrayList<>();
         for (double recall : RECALLS) {
-            String at = recall + ": ";
-            columns.add(new Column(at + "beam", 0));
-            columns.add(Column.higher(at + "queries/s", 0));
-            columns.add(Column.higher(at + "per CPU s", 0));
-            columns.add(new Column(at + "to the best peer", 2));
-            columns.add(Column.lower(at + "p50 us", 0));
-            columns.add(Column.lower(at + "p99 us", 0));
-            columns.add(Column.lower(at + "steady p99 us", 0));
+            String prefix = recall + ": ";
+            columns.add(new Column(prefix + "beam", 0));
+            columns.add(Column.higher(prefix + "queries/s", 0));
+            columns.add(Column.higher(prefix + "per CPU s", 0));
+            columns.add(new Column(prefix + "vs. best baseline", 2));
+            columns.add(Column.lower(prefix + "p50 us", 0));
+            columns.add(Column.lower(prefix + "p99 us", 0));
+            columns.add(Column.lower(prefix + "steady p99 us", 0));
         }
-        Report report = report("queries a second at equal recall@10, between two beams", columns);
+        Report report = report("queries per second at equal recall@10, interpolated between ef values", columns);
         curves.forEach((contender, curve) -> {
             double[] figures = new double[columns.size()];
-            int at = 0;
+            int column = 0;
             for (double recall : RECALLS) {
                 Curve.Point point = curve.at(recall);
-                figures[at++] = point.beam() == 0 ? Double.NaN : point.beam();
-                figures[at++] = point.perSecond();
-                figures[at++] = point.perCpuSecond();
-                figures[at++] = point.perCpuSecond() / bestPeer(recall);
-                figures[at++] = point.p50Us();
-                figures[at++] = point.p99Us();
-                figures[at++] = point.steadyP99Us();
+                figures[column++] = point.beam() == 0 ? Double.NaN : point.beam();
+                figures[column++] = point.perSecond();
+                figures[column++] = point.perCpuSecond();
+                figures[column++] = point.perCpuSecond() / bestPeer(recall);
+                figures[column++] = point.p50Us();
+                figures[column++] = point.p99Us();
+                figures[column++] = point.steadyP99Us();
             }
             report.row(contender.label(), figures);
         });
         report.chart(new LineChart(
-                set.name() + ": recall and queries a second, one thread",
+                set.name() + ": throughput vs. recall, one thread",
                 Axis.linear("recall@10"),
-                Axis.logarithmic("queries a second"),
+                Axis.logarithmic("queries per second"),
                 lines(Curve.Point::perSecond)));
         report.chart(new LineChart(
-                set.name() + ": recall and the slowest query of a hundred",
+                set.name() + ": p99 latency vs. recall",
                 Axis.linear("recall@10"),
                 Axis.logarithmic("p99, microseconds"),
                 lines(Curve.Point::p99Us)));
-        return report.fact("to the best peer", "queries per CPU second, divided by those of the best peer")
-                .fact("steady p99", "of each query's median round: without what the machine did to single queries");
+        return report.fact("vs. best baseline", "queries per CPU second relative to the fastest other engine")
+                .fact("steady p99", "p99 of the per-query median latencies, which filters out system noise");
     }
 
-    /** One line a contender, from the recall at which pictures begin. */
+    /** Returns one series per engine, omitting points below the minimum plotted recall. */
     private List<LineChart.Series> lines(ToDoubleFunction<Curve.Point> figure) {
         return curves.values().stream()
                 .map(curve -> new LineChart.Series(
@@ -99,7 +98,7 @@ public record VectorsResult(
                 .toList();
     }
 
-    /** Queries per CPU second of the best peer at a recall; NaN without peers. */
+    /** Returns the queries per CPU second of the fastest baseline at a recall, or NaN if no baseline reaches it. */
     double bestPeer(double recall) {
         return curves.entrySet().stream()
                 .filter(entry -> !entry.getKey().isOurs())
@@ -118,7 +117,7 @@ public record VectorsResult(
                                 Column.lower("CPU s", 1),
                                 new Column("load when built", 1),
                                 Column.lower("files MB", 1),
-                                new Column("to the raw vectors", 2),
+                                new Column("size vs. raw vectors", 2),
                                 Column.lower("resident MB", 0)))
                 .fact("raw vectors", String.format(Locale.ROOT, "%.1f MB", set.rawBytes() / MB));
         built.forEach((contender, index) -> report.row(
@@ -135,7 +134,7 @@ public record VectorsResult(
 
     private Report allBeams() throws IOException {
         Report report = report(
-                "all beams",
+                "ef sweep",
                 List.of(
                         Column.higher("recall@10", 4),
                         Column.higher("queries/s", 0),
@@ -146,7 +145,7 @@ public record VectorsResult(
         for (Curve curve : curves.values()) {
             for (Curve.Point point : curve.points()) {
                 report.row(
-                        curve.label() + ", beam " + point.beam(),
+                        curve.label() + ", ef " + point.beam(),
                         point.recall(),
                         point.perSecond(),
                         point.perCpuSecond(),

@@ -1,7 +1,9 @@
 /**
- * Our index beside Lucene, JVector, hnswlib and usearch: same vectors, same queries, taking turns.
+ * Compares Grape's vector index with Lucene, JVector, hnswlib and usearch in interleaved runs on the same vectors and
+ * queries.
  *
- * <p>Called by {@code grape bench vectors}, on the main thread. Knows of a contender only its process and its files.
+ * <p>Called by {@code grape bench vectors} on the main thread. Each engine is accessed only through its driver
+ * process and files.
  */
 @NullMarked
 package io.grape.benchmarks.vectors;

@@ -32,9 +32,9 @@ class ChaosClientTest {
         ClientThreads threads = new ClientThreads();
         threads.start("first", () -> {});
         threads.start("second", () -> {
-            throw new IllegalStateException("no answer that is known");
+            throw new IllegalStateException("unexpected response");
         });
         assertThat(threads.join())
-                .containsExactly("second ended by java.lang.IllegalStateException: no answer that is known");
+                .containsExactly("second failed with java.lang.IllegalStateException: unexpected response");
     }
 }

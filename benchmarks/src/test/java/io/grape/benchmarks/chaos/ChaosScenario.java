@@ -13,11 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code ./grape chaos}: three processes, a dozen seconds of faults. */
+/** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults. */
 class ChaosScenario {
     private static final long SEED = 2;
 
-    /** One outage would take all of the time. */
+    /** Excludes long outages, any one of which would use up the whole run. */
     private static final List<String> FAULTS = Arrays.stream(Episode.Kind.values())
             .filter(kind -> !kind.breaksStreams())
             .map(Enum::name)
@@ -33,7 +33,7 @@ class ChaosScenario {
         ChaosResult result = ChaosRun.run(settings, new PrintWriter(told));
 
         assertThat(result.violations())
-                .as("again with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), told)
+                .as("rerun with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), told)
                 .isEmpty();
         assertThat(result.did()).isNotEmpty();
         assertThat(result.answered()).isPositive();

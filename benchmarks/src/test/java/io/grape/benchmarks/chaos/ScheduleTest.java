@@ -56,10 +56,10 @@ class ScheduleTest {
                 Path.of("."),
                 Disks.SHARED,
                 "dedupe-off",
-                List.of("kill-majority", "hand-off"));
+                List.of("kill-majority", "migration"));
 
         assertThat(run.command())
-                .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --groups 64 --faults kill-majority,hand-off"
+                .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --groups 64 --faults kill-majority,migration"
                         + " --defect dedupe-off --shared-disk");
     }
 
@@ -75,7 +75,7 @@ class ScheduleTest {
 
     @Test
     void onlyTheFaultsThatAreNamedCome() {
-        assertThat(episodes(5, 20, "kill-majority", "hand-off"))
+        assertThat(episodes(5, 20, "kill-majority", "migration"))
                 .extracting(Episode::kind)
                 .containsOnly(Kind.KILL_MAJORITY, Kind.HAND_OFF);
         assertThatThrownBy(() -> episodes(5, 1, "earthquake")).hasMessageContaining("kill_majority");

@@ -12,6 +12,6 @@ class TrafficTest {
         assertThat(traffic.afterFault(300_000_000)).isEmpty();
         assertThat(traffic.afterFault(600_000_000)).isEmpty();
         assertThat(traffic.afterFault(1_100_000_000)).get().asString().contains("500 MB");
-        assertThat(traffic.summary()).isEqualTo("they were sent 1100 MB, at most 500 for one fault");
+        assertThat(traffic.summary()).isEqualTo("1100 MB sent to nodes, peak 500 MB per fault");
     }
 }

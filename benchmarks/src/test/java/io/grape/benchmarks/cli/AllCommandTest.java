@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class AllCommandTest {
-    /** What measures nothing. */
     private static final Set<String> OTHERS = Set.of("all", "compare", "embed");
 
     @Test

@@ -16,21 +16,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A command that has run in a process of its own.
+ * The result of running a command in a child process.
  *
- * @param exitCode with which it ended
- * @param printed  to both streams
- * @param out      where its reports are
+ * @param exitCode process exit code
+ * @param printed combined stdout and stderr
+ * @param out directory that contains the reports
  */
 record CommandRun(int exitCode, String printed, Path out) {
     private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
-    /** A row of a report in which requests failed, unless they were those of a peer that has had no time to warm up. */
+    /** Matches a report row with failed requests. Ratis and SOFAJRaft are exempt because they need a longer warm-up. */
     private static final String FAILED_REQUESTS =
             "\\{\"name\":\"(?!Apache Ratis|SOFAJRaft)[^{}]*(not acknowledged|not answered|given up)\":[1-9]";
 
-    /** Runs {@code grape}; the processes that it starts inherit the options of its JVM. */
+    /** Runs {@code grape} with the given JVM options, which its child processes inherit. */
     static CommandRun grape(List<String> options, List<String> arguments, Path out)
             throws IOException, InterruptedException {
         List<String> java = JavaCommand.of(GrapeCli.class.getName(), options);
@@ -43,7 +43,7 @@ record CommandRun(int exitCode, String printed, Path out) {
                 .directory(HOME.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        // Clients and members are processes of their own; of two options of one name JaCoCo takes the last.
+        // Pass the coverage agent on to child JVMs. If an option is repeated, JaCoCo uses the last value.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.startsWith("-javaagent:") && flag.contains("jacoco"))
                 .forEach(agent -> builder.environment()
@@ -64,23 +64,23 @@ record CommandRun(int exitCode, String printed, Path out) {
         return this;
     }
 
-    /** Each report is a table and figures that can be compared, and no request has failed. */
+    /** Asserts that every report was printed, is readable by {@code bench compare}, and shows no failed requests. */
     CommandRun assertReported() throws Exception {
         List<Path> reports = reports();
         assertThat(reports)
-                .as("a column that says which way is good, after%n%s", printed)
+                .as("a column marked lower-is-better or higher-is-better; output:%n%s", printed)
                 .anySatisfy(report -> assertThat(report).content().containsPattern("\"better\":\"(lower|higher)\""));
         for (Path report : reports) {
             assertThat(printed).containsSubsequence("|---|", "written to " + report);
             assertThat(report).content().doesNotContainPattern(FAILED_REQUESTS);
             assertThatNoException()
-                    .as("compare finds figures in %s", report)
+                    .as("comparable results in %s", report)
                     .isThrownBy(() -> Comparison.of(report, report));
         }
         return this;
     }
 
-    /** Returns a figure of the printed tables, from the first row whose name begins so and that has that column. */
+    /** Returns a value from the first printed table row that starts with {@code row} and has the given column. */
     double figure(String row, String column) {
         int at = -1;
         for (String line : printed.lines().filter(each -> each.startsWith("| ")).toList()) {
@@ -93,7 +93,7 @@ record CommandRun(int exitCode, String printed, Path out) {
                 return Double.parseDouble(cells.get(at).replaceAll(",| .*", ""));
             }
         }
-        throw new AssertionError("no '" + column + "' of '" + row + "' in\n" + printed);
+        throw new AssertionError("no column '" + column + "' for row '" + row + "' in output:\n" + printed);
     }
 
     private List<Path> reports() throws IOException {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The short form of each benchmark, from the command line to its files; no figure of time is judged. It takes longer than all other tests together, so
- * only {@code ./mvnw verify -Pslow} runs it.
+ * Runs every benchmark end to end with {@code --quick}, without asserting on timings. This takes longer than all
+ * other tests combined, so it runs only with {@code ./mvnw verify -Pslow}.
  */
 @Tag("slow")
 class EveryBenchmarkScenario {
@@ -56,6 +56,6 @@ class EveryBenchmarkScenario {
                 out.toString()));
 
         assertThat(CommandRun.of(command, out).assertEndedWell().printed())
-                .contains("a namespace for each node", "LINEARIZABLE", "1 runs, 0 with violations");
+                .contains("one namespace per node", "LINEARIZABLE", "1 runs, 0 with violations");
     }
 }

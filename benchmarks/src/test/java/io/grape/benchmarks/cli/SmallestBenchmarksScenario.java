@@ -15,8 +15,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Each benchmark, from the command line and with its processes, as small as it still does what it says that it measures. That is what is judged, and
- * no time: two run at once, mostly without the second compiler.
+ * Runs each benchmark from the command line at the smallest size that still exercises the measured behavior. Timings
+ * are not checked, because two tests run at a time and most disable C2.
  */
 class SmallestBenchmarksScenario {
     private static final List<String> WITH_BOTH_COMPILERS = List.of("-Xmx512m", "-XX:+UseSerialGC");
@@ -24,7 +24,7 @@ class SmallestBenchmarksScenario {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path out;
 
-    /** On each method: said of the class, it would let other classes run beside this one. */
+    /** Enables concurrency per method. A class-level annotation would also let other classes run alongside this one. */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     @Retention(RetentionPolicy.RUNTIME)
@@ -34,8 +34,8 @@ class SmallestBenchmarksScenario {
     void aClusterThatGrowsAndShrinksMovesShardsAndLosesNothing() throws Exception {
         CommandRun run = bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
 
-        assertThat(run.figure("shards are spread", "shards sealed")).isPositive();
-        assertThat(run.printed()).containsPattern("absent in the end\\W+0 of [1-9]");
+        assertThat(run.figure("shard rebalance", "shards sealed")).isPositive();
+        assertThat(run.printed()).containsPattern("writes lost\\W+0 of [1-9]");
     }
 
     @SideBySide
@@ -43,7 +43,7 @@ class SmallestBenchmarksScenario {
         CommandRun run =
                 bench("failover --times 1 --groups 32 --idle-seconds 1.2 --entries 500 --partitions 1 --dir DIR");
 
-        assertThat(run.printed()).contains("| leader killed", "| leader cut off", "| leader paused");
+        assertThat(run.printed()).contains("| leader killed", "| leader isolated", "| leader paused");
         assertThat(run.figure("missed 500 entries", "entries missed")).isPositive();
         assertThat(run.figure("a new node", "entries missed")).isGreaterThan(500);
     }
@@ -64,7 +64,7 @@ class SmallestBenchmarksScenario {
 
         for (String row : List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster")) {
             assertThat(run.figure(row, "p50 us")).as(row).isPositive();
-            assertThat(run.figure(row, "processor us an entry")).as(row).isPositive();
+            assertThat(run.figure(row, "CPU us/entry")).as(row).isPositive();
         }
     }
 
@@ -106,15 +106,15 @@ class SmallestBenchmarksScenario {
         assertThat(run.figure("node 3", "allocated KiB/s")).isPositive();
     }
 
-    /** Nodes that are seconds old need not be flat. */
+    /** Resource usage may still be growing in such a short run, so either result is accepted. */
     @SideBySide
     void theSoakMeetsNoOtherErrorsThanItAsksForAndEndsByItsVerdict() throws Exception {
         CommandRun run = run(ChaosCluster.SHORT_LIVED, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
                 .assertReported();
 
-        assertThat(run.printed()).contains("no error that was not asked for");
-        assertThat(run.exitCode()).isEqualTo(run.printed().contains("NOT FLAT") ? 1 : 0);
-        assertThat(run.figure("sessions, node 1", "most")).isPositive();
+        assertThat(run.printed()).contains("No unexpected errors");
+        assertThat(run.exitCode()).isEqualTo(run.printed().contains("RESOURCE GROWTH") ? 1 : 0);
+        assertThat(run.figure("sessions, node 1", "max")).isPositive();
     }
 
     @SideBySide
@@ -155,7 +155,7 @@ class SmallestBenchmarksScenario {
         assertThat(chaos("membership")).contains("node 4");
     }
 
-    /** One fault of a kind that takes too long to be sure of a place in the short schedule. Returns what was printed. */
+    /** Injects one fault of a kind that the short chaos scenario may not reach, and returns the output. */
     private String chaos(String fault) throws Exception {
         List<String> arguments = List.of(
                 "chaos",
@@ -183,7 +183,7 @@ class SmallestBenchmarksScenario {
         return run(options, arguments).assertEndedWell().assertReported();
     }
 
-    /** @param arguments with blanks between them; a word in capitals is a new directory */
+    /** @param arguments space-separated arguments; each upper-case word is replaced with a temporary directory */
     private CommandRun run(List<String> options, String arguments) throws Exception {
         Stream<String> words = Stream.of(("bench " + arguments).split(" "))
                 .map(word -> word.matches("[A-Z]+") ? out.resolve(word).toString() : word);

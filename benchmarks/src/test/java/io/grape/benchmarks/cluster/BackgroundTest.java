@@ -10,7 +10,7 @@ class BackgroundTest {
     @Test
     void itGoesOnUntilItIsClosed() {
         AtomicInteger turns = new AtomicInteger();
-        try (Background work = Background.run("turns", ended -> {
+        try (Background work = Background.run("counter", ended -> {
             while (!ended.isEnded() || turns.get() == 0) {
                 turns.incrementAndGet();
             }
@@ -23,8 +23,8 @@ class BackgroundTest {
     @Test
     void whatItDiedOfIsThrownToWhoeverClosesIt() {
         Background work = Background.run("load", ended -> {
-            throw new IllegalStateException("no node answers");
+            throw new IllegalStateException("cluster unreachable");
         });
-        assertThatThrownBy(work::close).hasMessage("load failed").hasRootCauseMessage("no node answers");
+        assertThatThrownBy(work::close).hasMessage("load failed").hasRootCauseMessage("cluster unreachable");
     }
 }

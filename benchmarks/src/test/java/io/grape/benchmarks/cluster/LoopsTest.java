@@ -25,13 +25,13 @@ class LoopsTest {
     @Test
     void aRefusedRequestHasNoLatencyAndTheFirstReasonIsKept() {
         OpenLoop loop = new OpenLoop(
-                10_000, number -> CompletableFuture.failedFuture(new IllegalStateException("no " + number)));
+                10_000, number -> CompletableFuture.failedFuture(new IllegalStateException("rejected request " + number)));
 
         Outcome outcome = loop.until(() -> asked.incrementAndGet() > 300);
 
         assertThat(outcome.latencyNs().getTotalCount()).isZero();
         assertThat(outcome.failed()).isPositive();
-        assertThat(outcome.failure()).contains("no 0");
+        assertThat(outcome.failure()).contains("rejected request 0");
     }
 
     @Test
@@ -55,7 +55,7 @@ class LoopsTest {
     void whatIsRefusedAtOnceIsRefusedLikeAnyOther() {
         LongFunction<CompletableFuture<?>> request = number -> {
             if (number == 0) {
-                throw new IllegalStateException("no place is free");
+                throw new IllegalStateException("no free request slot");
             }
             return CompletableFuture.completedFuture(number);
         };
@@ -64,7 +64,7 @@ class LoopsTest {
         Outcome closed = new ClosedLoop(1, request).run(0.2);
 
         assertThat(open.failed()).isOne();
-        assertThat(open.failure()).contains("no place is free");
+        assertThat(open.failure()).contains("no free request slot");
         assertThat(open.latencyNs().getTotalCount()).isPositive();
         assertThat(closed.failed()).isOne();
         assertThat(closed.latencyNs().getTotalCount()).isPositive();

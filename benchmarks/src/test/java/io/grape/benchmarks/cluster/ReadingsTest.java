@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What the system and a node say of a process. */
+/** Tests {@link ProcStat} and {@link Scrape}. */
 class ReadingsTest {
     @Test
     void processorTimeIsThatOfUserAndKernelWhateverTheProgramIsCalled() {

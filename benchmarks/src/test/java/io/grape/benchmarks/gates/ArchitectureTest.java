@@ -22,7 +22,7 @@ class ArchitectureTest {
     private static final Repository REPOSITORY = Repository.find();
     private static final String GENERATED = "io.grape.codecs.sbe";
 
-    /** The consensus core: its inputs are arguments, so that a simulation owns time, disk, network and chance. */
+    /** The consensus core must be deterministic, so that the simulator controls time, I/O and randomness. */
     private static final ArchRule PURE_CORE = ArchRuleDefinition.noClasses()
             .that()
             .resideInAPackage("io.grape.raft.core..")
@@ -77,7 +77,7 @@ class ArchitectureTest {
             Path folder = REPOSITORY.classes(module, "main");
             assertThat(new ClassFileImporter().importPaths(folder))
                     .as("packages of module %s", module)
-                    // What a library generates into its own package, at build time instead of at run time.
+                    // Chronicle generates classes into its own package at build time.
                     .filteredOn(type -> !type.getPackageName().startsWith("net.openhft.chronicle"))
                     .extracting(type -> ModuleArrows.moduleOf(type.getPackageName()))
                     .allMatch(module::equals);
@@ -151,7 +151,7 @@ class ArchitectureTest {
         return new ClassFileImporter().importPath(folder);
     }
 
-    /** Each package is a slice; what is generated is left out. */
+    /** Assigns each package to its own slice, excluding generated code. */
     private static final class PackageSlices implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {

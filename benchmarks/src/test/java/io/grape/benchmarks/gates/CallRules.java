@@ -14,28 +14,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What may not be called, read from the class files. */
+/** Finds uses of forbidden APIs in class files. */
 final class CallRules {
-    /** Always banned, in main and test code alike; the value says what to do instead. */
+    /** APIs forbidden in both production and test code, mapped to the recommended alternative. */
     static final Map<String, String> EVERYWHERE = Map.of(
-            "java/lang/Thread.sleep", "await a condition, or let the clock come in by constructor",
-            "java/lang/Throwable.printStackTrace", "log it, or let it pass");
+            "java/lang/Thread.sleep", "await a condition or inject a clock",
+            "java/lang/Throwable.printStackTrace", "log or propagate the exception");
 
-    /** Banned in main code. */
+    /** APIs forbidden in production code. */
     static final Map<String, String> MAIN = Map.of(
-            "java/lang/System.out", "only the command line speaks to a terminal: use a logger",
-            "java/lang/System.err", "only the command line speaks to a terminal: use a logger",
-            "java/lang/System.exit", "only the command line ends the process");
+            "java/lang/System.out", "only the CLI may write to the console; use a logger",
+            "java/lang/System.err", "only the CLI may write to the console; use a logger",
+            "java/lang/System.exit", "only the CLI may exit the process");
 
-    /** Banned in main code of the modules that must run under an injected clock. */
+    /** APIs forbidden in the production code of modules that must use an injected clock. */
     static final Map<String, String> INJECTED_CLOCK =
-            Map.of("java/lang/System.currentTimeMillis", "the wall clock jumps: take an injected nano clock");
+            Map.of("java/lang/System.currentTimeMillis", "the wall clock is not monotonic; use an injected NanoClock");
 
     private static final Set<String> UNSAFE = Set.of("sun/misc/Unsafe", "jdk/internal/misc/Unsafe");
 
     private CallRules() {}
 
-    /** Returns the calls of the files that are banned, one line each. */
+    /** Returns one message for each use of a forbidden API. */
     static List<String> violations(List<Path> classFiles, Map<String, String> banned) {
         List<String> violations = new ArrayList<>();
         for (Path file : classFiles) {
@@ -76,7 +76,7 @@ final class CallRules {
         if (UNSAFE.contains(owner)) {
             return "use Agrona's buffers, VarHandle or MemorySegment";
         }
-        // Any Throwable's trace: the owner in the class file is the static type of the caught exception.
+        // Match any owner, because the class file records the exception's static type rather than Throwable.
         if (target.endsWith(".printStackTrace") && banned.containsKey("java/lang/Throwable.printStackTrace")) {
             return banned.get("java/lang/Throwable.printStackTrace");
         }

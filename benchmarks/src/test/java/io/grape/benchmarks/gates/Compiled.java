@@ -10,15 +10,15 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Compiles the bad examples that the rules are tried on. */
+/** Compiles the source snippets used to test the code rules. */
 final class Compiled {
     private Compiled() {}
 
     /**
-     * Compiles sources into a folder.
+     * Compiles sources into a directory.
      *
-     * @param folder  takes sources and class files
-     * @param sources each beginning with its package and holding one public type
+     * @param folder output directory for source and class files
+     * @param sources compilation units, each with a package declaration and one public type
      * @return the class files
      */
     static List<Path> into(Path folder, String... sources) {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every command in a {@code sh} block of the README and of the pages under docs runs against a node; a block that cannot run here has a
- * comment before it, {@code <!-- not run in the tests: why -->}.
+ * Runs every command in the {@code sh} blocks of the README and the docs against a real node. To skip a block,
+ * precede it with {@code <!-- not run in the tests: reason -->}.
  */
 class DocsExamplesTest {
     private static final String MARK = "<!-- not run in the tests: ";
@@ -69,7 +69,7 @@ class DocsExamplesTest {
         return examples;
     }
 
-    /** NPY format 1.0: magic, version, length of the header, header, then the rows. */
+    /** Returns a file in NPY format 1.0: magic, version, header length, header and rows. */
     private static byte[] npy() {
         String header = "{'descr': '<f4', 'fortran_order': False, 'shape': (" + ROWS + ", " + DIMENSION + "), }";
         ByteBuffer file =
@@ -129,7 +129,7 @@ class DocsExamplesTest {
             cluster.startAll();
             String endpoint = cluster.endpoint(1);
             prepare(endpoint);
-            // Those that make what the others ask for come first; they may run twice, as a reader's would.
+            // Run ingest commands first, because the others query their data. An import may run more than once.
             List<Example> inOrder = new ArrayList<>(examples);
             inOrder.sort((one, other) -> Boolean.compare(
                     other.line().contains(" ingest "), one.line().contains(" ingest ")));

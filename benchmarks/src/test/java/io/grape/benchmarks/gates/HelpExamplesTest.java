@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Every command of the program shows an example of itself, and the program understands it. */
+/** Checks that the help of every command includes an example, and that all examples parse. */
 class HelpExamplesTest {
-    /** The program as a word of its own: a file may hold its name too. */
+    /** Matches the program name as a separate word, but not as part of a file name. */
     private static final Pattern PROGRAM = Pattern.compile("(?<![\\w/.-])(?:\\./)?grape(?=\\s|$)");
 
     private static final int LEAST_COMMANDS = 40;
@@ -51,7 +51,7 @@ class HelpExamplesTest {
             }
         }
         assertThat(without)
-                .as("add them to the command's footer, or to Examples")
+                .as("commands without an example; add one to the footer or to HelpExamples")
                 .isEmpty();
     }
 

@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a method marked with an annotation called {@code HotPath} may not hold: allocation in any of its guises, and locks.
+ * Checks that methods annotated with {@code HotPath} neither allocate nor lock.
  *
- * <p>An exception that is thrown from a hot path is made in a method of its own. Only what stands behind {@code assert}
- * is free, because it runs when a bug has already been found.
+ * <p>A hot path must create its exceptions in a separate method. Only {@code assert} statements are exempt, because
+ * their messages are built only after a bug is detected.
  */
 final class HotPathRules {
     private static final Set<String> BOXES = Set.of(
@@ -43,7 +43,7 @@ final class HotPathRules {
 
     private HotPathRules() {}
 
-    /** Returns the marked methods of the files. */
+    /** Returns the qualified names of all annotated methods. */
     static List<String> marked(List<Path> classFiles) {
         List<String> names = new ArrayList<>();
         for (Path file : classFiles) {
@@ -53,7 +53,7 @@ final class HotPathRules {
         return names;
     }
 
-    /** Returns what is wrong with the marked methods of the files, one line each. */
+    /** Returns one message for each violation in an annotated method. */
     static List<String> violations(List<Path> classFiles) {
         List<String> violations = new ArrayList<>();
         for (Path file : classFiles) {
@@ -93,14 +93,14 @@ final class HotPathRules {
         });
     }
 
-    /** Returns what an instruction does that a hot path may not, or null. */
+    /** Returns a description of the violation, or null if the instruction is allowed. */
     private static String offence(CodeElement element) {
         return switch (element) {
             case NewObjectInstruction made -> objectOffence(made.className().asInternalName());
-            case NewPrimitiveArrayInstruction made -> "makes an array of " + made.typeKind();
+            case NewPrimitiveArrayInstruction made -> "allocates an array of " + made.typeKind();
             case NewReferenceArrayInstruction made ->
-                "makes an array of " + made.componentType().asInternalName();
-            case NewMultiArrayInstruction made -> "makes an array of arrays";
+                "allocates an array of " + made.componentType().asInternalName();
+            case NewMultiArrayInstruction made -> "allocates an array of arrays";
             case MonitorInstruction lock when lock.opcode() == Opcode.MONITORENTER -> "takes a lock";
             case InvokeDynamicInstruction dynamic -> dynamicOffence(dynamic);
             case InvokeInstruction call -> callOffence(call);
@@ -109,9 +109,9 @@ final class HotPathRules {
     }
 
     private static String objectOffence(String type) {
-        // The compiler puts this into an exhaustive switch, for an enum that has grown since: a bug has been found.
+        // javac emits this for exhaustive switches. It is thrown only if the enum changed after compilation.
         boolean ofTheCompiler = type.equals("java/lang/MatchException");
-        return ofTheCompiler ? null : "makes a new " + type.replace('/', '.');
+        return ofTheCompiler ? null : "allocates a new " + type.replace('/', '.');
     }
 
     private static String dynamicOffence(InvokeDynamicInstruction dynamic) {
@@ -119,7 +119,7 @@ final class HotPathRules {
         int captured = dynamic.typeSymbol().parameterCount();
         return switch (factory) {
             case "StringConcatFactory" -> "concatenates strings";
-            case "LambdaMetafactory" -> captured == 0 ? null : "makes a lambda that captures " + captured + " values";
+            case "LambdaMetafactory" -> captured == 0 ? null : "allocates a lambda that captures " + captured + " values";
             default -> "links " + factory + " at run time";
         };
     }

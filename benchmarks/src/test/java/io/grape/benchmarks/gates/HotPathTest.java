@@ -36,20 +36,20 @@ class HotPathTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Object m(int i) { return new Object(); }                                    | makes a new java.lang.Object
-            Object m(int i) { return new int[i]; }                                      | makes an array of INT
-            Object m(int i) { return new String[i]; }                                   | makes an array of java/lang/String
-            Object m(int i) { return new int[i][i]; }                                   | makes an array of arrays
+            Object m(int i) { return new Object(); }                                    | allocates a new java.lang.Object
+            Object m(int i) { return new int[i]; }                                      | allocates an array of INT
+            Object m(int i) { return new String[i]; }                                   | allocates an array of java/lang/String
+            Object m(int i) { return new int[i][i]; }                                   | allocates an array of arrays
             Object m(int i) { return i; }                                               | boxes into java.lang.Integer
             Object m(long i) { return i; }                                              | boxes into java.lang.Long
             Object m(int i) { return "i = " + i; }                                      | concatenates strings
-            Runnable m(int i) { return () -> System.getProperty("" + i); }              | makes a lambda that captures 1 values
+            Runnable m(int i) { return () -> System.getProperty("" + i); }              | allocates a lambda that captures 1 values
             int m(int i) { synchronized (this) { return i; } }                          | takes a lock
             synchronized int m(int i) { return i; }                                     | is synchronized
-            int m(int i) { return String.format("a").length(); }                        | makes an array of java/lang/Object
+            int m(int i) { return String.format("a").length(); }                        | allocates an array of java/lang/Object
             int m(int i) { return Thread.State.values().length; }                       | copies the values of java.lang.Thread$State
             long m(java.util.List<String> l) { return l.stream().count(); }             | uses java.util.stream.Stream
-            int m(int i) { if (i < 0) throw new IllegalArgumentException(); return i; } | makes a new java.lang.IllegalArgumentException
+            int m(int i) { if (i < 0) throw new IllegalArgumentException(); return i; } | allocates a new java.lang.IllegalArgumentException
             """)
     void whatAHotPathMayNotDoIsFound(String method, String offence) {
         assertThat(HotPathRules.violations(compile("@HotPath " + method))).contains("bad.Example.m " + offence);
@@ -67,10 +67,10 @@ class HotPathTest {
                         case NEW, RUNNABLE, BLOCKED -> 1;
                         case WAITING, TIMED_WAITING, TERMINATED -> 2;
                     };
-                    return i < 0 ? refused(i) : Integer.parseInt("7") + i;
+                    return i < 0 ? reject(i) : Integer.parseInt("7") + i;
                 }
 
-                int refused(int i) {
+                int reject(int i) {
                     throw new IllegalArgumentException("i = " + i);
                 }
                 """);
@@ -81,7 +81,7 @@ class HotPathTest {
     @Test
     void theRuleGoesOnBehindAnAssertion() {
         List<Path> classFiles = compile("@HotPath Object m(int i) { assert i > 0; return new Object(); }");
-        assertThat(HotPathRules.violations(classFiles)).containsExactly("bad.Example.m makes a new java.lang.Object");
+        assertThat(HotPathRules.violations(classFiles)).containsExactly("bad.Example.m allocates a new java.lang.Object");
     }
 
     private List<Path> compile(String method) {

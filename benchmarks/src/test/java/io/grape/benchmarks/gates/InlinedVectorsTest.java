@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A vector that crosses a call becomes an object, and whether the compiler inlines by itself depends on what it happened to compile first. */
+/**
+ * Checks that {@code bin/jvm-flags} forces inlining of hot methods that take or return SIMD vectors. A vector passed
+ * across a call is allocated on the heap, and the JIT's own inlining decisions depend on compilation order.
+ */
 class InlinedVectorsTest {
     private static final String INLINE = "-XX:CompileCommand=inline,";
     private static final Repository REPOSITORY = Repository.find();

@@ -138,7 +138,7 @@ class KernelsWithoutProfilesTest {
                     return;
                 }
             }
-            throw new AssertionError("The loop still allocates after 90 s");
+            throw new AssertionError("the loop still allocates after 90 s");
         }
     }
 }

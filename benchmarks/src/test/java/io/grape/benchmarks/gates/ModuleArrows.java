@@ -31,7 +31,7 @@ final class ModuleArrows {
 
     private ModuleArrows() {}
 
-    /** Returns the dependencies that no arrow allows, one line each. */
+    /** Returns one message for each forbidden dependency. */
     static List<String> violations(JavaClasses classes) {
         Set<String> violations = new TreeSet<>();
         for (JavaClass type : classes) {
@@ -47,7 +47,7 @@ final class ModuleArrows {
         return List.copyOf(violations);
     }
 
-    /** Returns the module of a package, or an empty text when it is none of ours. */
+    /** Returns the module that owns a package, or an empty string for an external package. */
     static String moduleOf(String packageName) {
         if (!packageName.startsWith(PREFIX)) {
             return "";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The working copy that this build belongs to: its modules, their sources and their class files. */
+/** Locates the modules, sources and class files of the current checkout. */
 final class Repository {
     private static final Pattern MODULE = Pattern.compile("<module>\\s*([^<\\s]+)\\s*</module>");
 
@@ -20,7 +20,7 @@ final class Repository {
         this.modules = modules;
     }
 
-    /** Finds the root from the folder that the tests run in: the nearest one above whose pom names modules. */
+    /** Searches upwards from the working directory for the nearest pom.xml that declares modules. */
     static Repository find() {
         for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
             Path pom = folder.resolve("pom.xml");
@@ -42,22 +42,22 @@ final class Repository {
         return modules;
     }
 
-    /** Returns the hand-written Java files of a module, {@code kind} being main or test. */
+    /** Returns a module's hand-written Java files for the source set "main" or "test". */
     List<Path> sources(String module, String kind) {
         return files(root.resolve(module).resolve("src").resolve(kind).resolve("java"), ".java");
     }
 
-    /** Returns the folder that a module's main or test classes were compiled to. */
+    /** Returns a module's compiler output directory for the source set "main" or "test". */
     Path classes(String module, String kind) {
         return root.resolve(module).resolve("target").resolve(kind.equals("main") ? "classes" : "test-classes");
     }
 
-    /** Returns the class files of a module, {@code kind} being main or test. */
+    /** Returns a module's class files for the source set "main" or "test". */
     List<Path> classFiles(String module, String kind) {
         return files(classes(module, kind), ".class");
     }
 
-    /** Returns a path as a reader would type it from the root. */
+    /** Returns a path relative to the repository root. */
     String name(Path path) {
         return root.relativize(path).toString();
     }

@@ -22,7 +22,7 @@ final class SourceRules {
 
     private SourceRules() {}
 
-    /** Returns what is wrong with the files, one line each. */
+    /** Returns one message for each method that is too long. */
     static List<String> violations(List<Path> files) {
         if (files.isEmpty()) {
             return List.of();
@@ -62,8 +62,7 @@ final class SourceRules {
             long first = map.getLineNumber(positions.getStartPosition(unit, method));
             long last = map.getLineNumber(positions.getEndPosition(unit, method));
             if (last - first + 1 > MAX_METHOD_LINES) {
-                violations.add(file + ":" + first + ": method " + method.getName() + " has " + (last - first + 1)
-                        + " lines, at most " + MAX_METHOD_LINES);
+                violations.add(file + ":" + first + ": method " + method.getName() + " has " + (last - first + 1) + " lines; the limit is " + MAX_METHOD_LINES);
             }
             return super.visitMethod(method, unused);
         }

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 class TidyTest {
     private static final Repository REPOSITORY = Repository.find();
 
-    /** Where a terminal is spoken to and the process is ended: the command line, the demo and the benchmarks. */
+    /** Packages that may write to the console and exit the process. */
     private static final List<String> TERMINAL =
             List.of("io/grape/cli/", "io/grape/benchmarks/");
 
-    /** Modules whose time comes in by constructor. */
+    /** Modules that must use an injected clock. */
     private static final Set<String> INJECTED_CLOCK = Set.of("platform", "codecs", "transport", "raft", "shards", "vectors");
 
     @TempDir
@@ -90,7 +90,7 @@ class TidyTest {
     @Test
     void aLongMethodIsFound() throws IOException {
         assertThat(sourceViolations("class A {\n void m() {\n" + "\n".repeat(69) + "}\n}"))
-                .containsExactly("2: method m has 71 lines, at most 70");
+                .containsExactly("2: method m has 71 lines; the limit is 70");
         assertThat(sourceViolations("class A {\n void m() {\n" + "\n".repeat(68) + "}\n}"))
                 .isEmpty();
     }

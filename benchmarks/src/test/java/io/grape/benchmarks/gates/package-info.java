@@ -1,9 +1,9 @@
 /**
- * The rules of the house as tests over every module: which module may know which, how large a file may be, what may not
- * be called, and what a hot path may not do.
+ * Tests that enforce project-wide rules: module dependencies, method length, forbidden APIs, and allocation-free hot
+ * paths.
  *
- * <p>They live in the last module because it is built after all others. They read the sources and the class files that
- * the same build has just made, found from the repository's root, so a new module is under the rules without a line
- * here. Each rule is also shown a bad example, because a rule that never fails guards nothing.
+ * <p>They are in this module because it is built last. They discover sources and class files from the repository
+ * root, so new modules are checked automatically. Each rule is also tested against a violating example, to prove that
+ * it can fail.
  */
 package io.grape.benchmarks.gates;

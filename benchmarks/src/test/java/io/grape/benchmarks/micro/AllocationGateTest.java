@@ -12,16 +12,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Bytes per operation of what runs for every message, by the JVM's own counter: a gate on allocation, never on time. The
- * figures come from JMH.
+ * Checks bytes allocated per operation on the hot paths, using the JVM's per-thread allocation counter. Timing is
+ * left to JMH.
  */
 class AllocationGateTest {
-    /** A warm-up is this part of what is measured. */
+    /** Ratio of measured operations to warm-up operations. */
     private static final int WARM_UP_PART = 4;
 
     private static final int WINDOWS = 4;
     private static final int OPERATIONS = 200_000;
-    /** The counter itself may cost a few objects a reading. */
+    /** Non-zero because reading the counter may itself allocate. */
     private static final double ALLOWED_BYTES = 0.01;
 
     private static final double INDEX_BYTES_AN_ENTRY = 40;
@@ -82,7 +82,10 @@ class AllocationGateTest {
         }
     }
 
-    /** The index of a log grows by a chunk every thousand entries, and a segment is opened now and then: some bytes an entry. */
+    /**
+     * The log index grows by one chunk about every thousand entries and segments roll over, which amortises to a few
+     * bytes per entry.
+     */
     @Test
     void theJournalAllocatesNoMoreThanItsIndex() throws IOException {
         JournalBenchmark journal = new JournalBenchmark();
@@ -146,8 +149,8 @@ class AllocationGateTest {
     }
 
     /**
-     * For operations that are too long for many of them, where what the runtime allocates now and then would count: that of the
-     * best of four windows. It shows what each operation allocates, and not what one in thousands does.
+     * Returns the minimum over four measurement windows, for operations too slow to amortise sporadic JVM
+     * allocations. Detects allocation on every operation, but may miss rare allocations.
      */
     private static double leastBytesPerOperation(LongSupplier operation, int operations) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

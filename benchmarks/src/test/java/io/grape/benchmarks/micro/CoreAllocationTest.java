@@ -14,7 +14,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A proposal, its replication to two followers, their answers and the commit: no byte is allocated. */
+/** Verifies that proposing, replicating and committing an entry does not allocate. */
 class CoreAllocationTest {
     private final RaftGroup[] groups = new RaftGroup[3];
     private final RingLog[] logs = {new RingLog(), new RingLog(), new RingLog()};
@@ -37,7 +37,7 @@ class CoreAllocationTest {
             round();
         }
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        // The runtime itself allocates a little now and then; what the core allocates would show in every window.
+        // The JVM allocates sporadically, so take the minimum. An allocation in the core would appear in every window.
         long least = Long.MAX_VALUE;
         for (int window = 0; window < 10 && least > 0; window++) {
             long before = threads.getCurrentThreadAllocatedBytes();
@@ -46,7 +46,7 @@ class CoreAllocationTest {
             }
             least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
         }
-        assertThat(least).as("bytes for 10,000 proposals and as many reads").isZero();
+        assertThat(least).as("bytes allocated by 10,000 proposals and 10,000 reads").isZero();
         assertThat(groups[0].commitIndex()).isGreaterThan(30_000);
         assertThat(groups[1].commitIndex()).isEqualTo(groups[0].commitIndex());
     }
@@ -85,7 +85,7 @@ class CoreAllocationTest {
         exchange();
     }
 
-    /** Every replica ends its batch, its disk is instant, and its messages arrive. */
+    /** Ends the batch on each replica, marks its log durable and delivers its messages. */
     private void exchange() {
         for (int i = 0; i < 3; i++) {
             RaftGroup group = groups[i];

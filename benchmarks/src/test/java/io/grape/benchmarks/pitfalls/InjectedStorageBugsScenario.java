@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Puts each of these bugs back, one at a time, and asks whether the test of its row notices. The method that keeps the rule gets another
- * body before its class is loaded, in a loader of its own: what is shipped has no switch.
+ * Mutation test for {@link StoragePitfallsTest}: injects each bug in turn and checks that the matching test fails.
+ * Method bodies are replaced in a separate class loader, so production code needs no test switches.
  */
 @Tag("slow")
 class InjectedStorageBugsScenario {
-    /** A bug, and the row of its pitfall. */
+    /** An injected bug and the number of the pitfall test that must detect it. */
     private enum Bug {
         FAILED_FORCE_IS_RETRIED(27, "io.grape.raft.journal.Poison", "check", CodeBuilder::return_),
         SEGMENTS_ARE_SPARSE(29, "io.grape.raft.journal.segment.SegmentMaker", "clear", CodeBuilder::return_),
@@ -45,7 +45,7 @@ class InjectedStorageBugsScenario {
 
         private final int row;
 
-        @SuppressWarnings("ImmutableEnumChecker") // a record
+        @SuppressWarnings("ImmutableEnumChecker") // immutable record
         private final ChangedMethod change;
 
         Bug(int row, String className, String method, Consumer<CodeBuilder> body) {
@@ -62,11 +62,11 @@ class InjectedStorageBugsScenario {
         }
     }
 
-    /** Loads all of Grape anew, with some methods changed. */
+    /** Reloads all Grape classes, replacing the given method bodies. */
     private static final class BrokenLoader extends ClassLoader {
         private final List<ChangedMethod> changes;
 
-        /** @param changes of one class, or none */
+        /** @param changes replacements that all target the same class; may be empty */
         private BrokenLoader(List<ChangedMethod> changes) {
             super(InjectedStorageBugsScenario.class.getClassLoader());
             this.changes = changes;
@@ -102,9 +102,9 @@ class InjectedStorageBugsScenario {
     void everyInjectedBugIsKilledByTheTestOfItsRow() throws Exception {
         List<Bug> survivors = new ArrayList<>();
         for (Bug bug : Bug.values()) {
-            // Or a loader that breaks everything would count as tests that find every bug.
+            // The test must pass without the bug; otherwise a broken class loader would look like a detection.
             assertThat(noticed(bug.row, List.of()))
-                    .as("row %d as it is", bug.row)
+                    .as("pitfall %d without mutation", bug.row)
                     .isEmpty();
             String death = noticed(bug.row, List.of(bug.change));
             System.out.printf(Locale.ROOT, "  %2d %-34s %s%n", bug.row, bug, death.isEmpty() ? "SURVIVES" : death);
@@ -113,11 +113,11 @@ class InjectedStorageBugsScenario {
             }
         }
         int total = Bug.values().length;
-        System.out.printf("%d of %d injected bugs of journal and state killed%n", total - survivors.size(), total);
+        System.out.printf("%d of %d injected journal and state machine bugs detected%n", total - survivors.size(), total);
         assertThat(survivors).isEmpty();
     }
 
-    /** Returns what the test of a row said, or nothing if it found nothing. */
+    /** Runs a pitfall test and returns its failure message, or an empty string if it passed. */
     private static String noticed(int row, List<ChangedMethod> changes) throws Exception {
         Class<?> tests = new BrokenLoader(changes).loadClass(StoragePitfallsTest.class.getName());
         Method test = Arrays.stream(tests.getDeclaredMethods())

@@ -27,7 +27,10 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Pitfalls of other systems that lie in journal and state machine; a method's number is the row in the list. */
+/**
+ * Tests the journal and state machine against bugs known from other systems. {@link InjectedStorageBugsScenario}
+ * finds each test by the pitfall number in its name.
+ */
 class StoragePitfallsTest {
     private static final int SEGMENT_BYTES = 4096;
     private static final short COMMAND = EntryType.COMMAND.value();
@@ -62,7 +65,7 @@ class StoragePitfallsTest {
                             fault -> assertThat(fault.severity()).isEqualTo(Severity.FAIL_NODE));
         }
         assertThat(journal.forcedPosition())
-                .as("what the system may have dropped")
+                .as("synced position must exclude data that the OS may have dropped")
                 .isLessThan(journal.writtenPosition());
     }
 
@@ -94,7 +97,7 @@ class StoragePitfallsTest {
         GroupLog log = journal.group(1);
         for (int i = 0; i < 100; i++) {
             append(journal);
-            // Batches that wait for the force in front of them are proof of it, wherever they are found.
+            // Later batches record this sync, so recovery would treat even a stale batch as evidence of synced data.
             journal.force();
             log.hardState(1, 1, log.lastIndex());
             log.appliedThrough(log.lastIndex());

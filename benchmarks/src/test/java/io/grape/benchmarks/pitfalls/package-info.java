@@ -1,2 +1,5 @@
-/** Known pitfalls of journals and state machines, and proof that their tests notice them; those of the core are in its module. */
+/**
+ * Tests for known journal and state machine pitfalls, and mutation tests that verify them. Consensus pitfalls are
+ * tested in the raft module.
+ */
 package io.grape.benchmarks.pitfalls;

@@ -17,6 +17,6 @@ class ProgramTest {
     void oneThatKeepsItsOutputOpenIsNotWaitedFor() {
         assertThatIOException()
                 .isThrownBy(() -> Program.run(Duration.ofMillis(1), "sleep", "60"))
-                .withMessageContaining("did not end");
+                .withMessageContaining("timed out");
     }
 }

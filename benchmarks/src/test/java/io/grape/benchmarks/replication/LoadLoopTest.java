@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 class LoadLoopTest {
     private final LoadLoop loop = new LoadLoop(new YieldingIdleStrategy());
 
-    /** Answers at the next poll; refuses each third offer once, and each entry whose number {@code refused} divides. */
+    /**
+     * Completes one entry per poll. Applies backpressure to every third offer, and rejects ids that are multiples of
+     * {@code rejectEvery}.
+     */
     private final class Echo implements LogClient {
         private final Deque<Long> waiting = new ArrayDeque<>();
         private final long refused;
@@ -141,7 +144,7 @@ class LoadLoopTest {
 
         assertThat(cell.latencyNs().getTotalCount()).isEqualTo(10);
         assertThat(cell.failed()).isEqualTo(990);
-        assertThat(cell.failure()).isEqualTo("990 were never sent");
+        assertThat(cell.failure()).isEqualTo("990 entries were never sent");
     }
 
     @Test
@@ -165,8 +168,8 @@ class LoadLoopTest {
                 cell.latencyNs());
 
         assertThat(CellLine.parse(line.print())).contains(line);
-        assertThat(line.processorMicros()).as("of 900 that were committed").isCloseTo(1_000, within(1e-6));
-        assertThat(CellLine.parse("a line of a log")).isEmpty();
+        assertThat(line.processorMicros()).as("CPU time per entry over 900 committed entries").isCloseTo(1_000, within(1e-6));
+        assertThat(CellLine.parse("unrelated log line")).isEmpty();
     }
 
     @Test

@@ -73,13 +73,13 @@ class ReportTest {
 
     @Test
     void aRowWithAnotherNumberOfFiguresIsRefused() {
-        assertThatThrownBy(() -> report.row("short", 1)).hasMessageContaining("1 figures for 2 columns");
+        assertThatThrownBy(() -> report.row("short", 1)).hasMessageContaining("1 values for 2 columns");
     }
 
     @Test
     void columnsOfOneNameAreRefused() {
         List<Report.Column> twice = List.of(new Report.Column("p99 us", 0), new Report.Column("p99 us", 0));
-        assertThatThrownBy(() -> new Report("Two ways", twice)).hasMessageContaining("two columns have one name");
+        assertThatThrownBy(() -> new Report("Two ways", twice)).hasMessageContaining("duplicate column name");
     }
 
     @Test

@@ -28,8 +28,8 @@ final class ArrivalBenchmarkTest {
         report.print(new PrintWriter(table, true));
         assertThat(table.toString())
                 .containsPattern("\\| idle \\| 0 \\| 200 \\|")
-                .containsPattern("\\| points arrive \\| [1-9][\\d,]* \\| 200 \\|.* (0\\.9\\d\\d|1\\.000) \\|\\R")
-                .contains("| idle, all of them linked | 0 | 100 |", "round 1, files forced |", "round 2 |");
+                .containsPattern("\\| during ingest \\| [1-9][\\d,]* \\| 200 \\|.* (0\\.9\\d\\d|1\\.000) \\|\\R")
+                .contains("| idle, fully indexed | 0 | 100 |", "round 1, files synced |", "round 2 |");
     }
 
     @Test

@@ -31,6 +31,6 @@ class LuceneStoreTest {
         LuceneLine line = new LuceneLine("ef 64", 1_234.5, 0.25, 1.5, 3, 2, 0.97);
 
         assertThat(LuceneLine.parse(line.print())).contains(line);
-        assertThat(LuceneLine.parse("a line of a log")).isEmpty();
+        assertThat(LuceneLine.parse("unrelated log line")).isEmpty();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
 
-/** What is read off a curve between and beyond its beams. */
+/** Tests lookups within and outside the measured recall range. */
 class CurveTest {
     private final Curve curve = new Curve("any", new int[] {10, 40, 160});
 
@@ -34,7 +34,7 @@ class CurveTest {
         assertThat(curve.points().getFirst().perSecond()).isCloseTo(500_000, within(1e-3));
     }
 
-    /** A round of two queries. */
+    /** Adds a round of two queries. */
     private void add(int place, double recall, long queryNs) {
         DriverProcess.Spent spent = new DriverProcess.Spent(2 * queryNs, 2 * 2 * queryNs);
         curve.add(place, new DriverProcess.Pass(spent, new int[0], new long[] {queryNs, queryNs}), recall);

@@ -28,8 +28,7 @@ public abstract class CoveringGather extends Gather {
     public static @Nullable String mismatch(ShardCover cover, ShardTable table, int groupId) {
         return cover.equals(ShardCover.of(table, groupId))
                 ? null
-                : "Group " + groupId + " served different shards than it owns in shard table epoch " + table.epoch()
-                        + ". Retry the request.";
+                : "group " + groupId + " served different shards than it owns in shard table epoch " + table.epoch() + "; retry the request";
     }
 
     /** Records the shards covered by the reply from {@link #groupId}. */
@@ -53,8 +52,7 @@ public abstract class CoveringGather extends Gather {
         }
         target.onError(
                 ErrorCode.NOT_OWNER,
-                "The replies covered " + covered.count() + " of " + table.shardCount()
-                        + " shards, but not each exactly once, because shards are migrating. Retry the request.");
+                "replies covered " + covered.count() + " of " + table.shardCount() + " shards, but not each exactly once, because shards are migrating; retry the request");
         return false;
     }
 }

@@ -5,14 +5,16 @@ import io.grape.codecs.sbe.ErrorCode;
 import org.agrona.DirectBuffer;
 
 /**
- * Hears the parts of one request and answers for the whole.
+ * Merges the replies to the parts of a multi-group request into one outcome.
  *
- * <p>The whole fails if a part fails, once all of them have their outcome; the text then says how many parts succeeded, for
- * a write of several groups is atomic in each of them only. Thread-safe: parts may be submitted while others are answered.
+ * <p>The outcome is delivered once all parts have completed. If any part failed, the request fails with the first
+ * error. For a write, which is atomic only within each group, the message also states how many parts committed.
+ *
+ * <p>Thread-safe: parts may complete while others are still being submitted.
  */
 public abstract class Gather {
     final ReplyHandler target;
-    /** Of the answer that was taken last: its group, and the position that it saw or made. */
+    /** The group id and log index of the most recently merged reply. */
     int groupId;
 
     long index;
@@ -31,7 +33,7 @@ public abstract class Gather {
         this.waiting = parts;
     }
 
-    /** Returns the handler of one part, 0 to one less than their number. */
+    /** Returns the reply handler for the part with the given zero-based index. */
     public ReplyHandler part(int part) {
         return new Part(part);
     }
@@ -78,20 +80,20 @@ public abstract class Gather {
         try {
             hear(part, templateId, buffer, offset);
         } finally {
-            // Also if the whole throws at a part: who waits for the outcome would wait for ever.
+            // Count the part even if the target's onPart throws. Otherwise the request would never complete.
             oneLess();
         }
     }
 
     private void hear(int part, int templateId, DirectBuffer buffer, int offset) {
         if (templateId != replyTemplateId) {
-            note(ErrorCode.INTERNAL, "Expected reply template " + replyTemplateId + ", but got " + templateId + ".");
+            note(ErrorCode.INTERNAL, "expected reply template " + replyTemplateId + ", but got " + templateId);
             return;
         }
         try {
             take(part, buffer, offset);
         } catch (RuntimeException undecodable) {
-            note(ErrorCode.MALFORMED_MESSAGE, "A reply contradicts itself: " + undecodable);
+            note(ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + undecodable);
             return;
         }
         target.onPart(groupId, index);
@@ -107,7 +109,7 @@ public abstract class Gather {
         oneLess();
     }
 
-    /** Lets the whole fail with the first thing that went wrong. */
+    /** Records a failed part. Only the first error is reported. */
     final void note(ErrorCode errorCode, String errorText) {
         failed++;
         if (code == ErrorCode.OK) {
@@ -130,7 +132,7 @@ public abstract class Gather {
         }
     }
 
-    /** Says what became of the parts that did not fail, or nothing. */
+    /** Returns text to append to the error message when only some parts failed. Empty by default. */
     String partly(int succeeded, int all) {
         return "";
     }
@@ -138,6 +140,6 @@ public abstract class Gather {
     /** Merges one part's reply and sets {@link #groupId} and {@link #index}. The buffer is valid only during this call. */
     abstract void take(int part, DirectBuffer buffer, int offset);
 
-    /** All parts were answered: calls the target. */
+    /** Delivers the merged outcome to the target. Called once, after all parts have succeeded. */
     abstract void finish();
 }

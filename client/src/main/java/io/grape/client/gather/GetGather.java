@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Puts the points that several groups returned back into the order in which they were asked for. */
+/** Merges the points returned by several groups, restoring request order. */
 public final class GetGather extends Gather {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final GetReplyDecoder reply = new GetReplyDecoder();
@@ -24,8 +24,10 @@ public final class GetGather extends Gather {
     private int dimension;
 
     /**
-     * @param owners      group of each point, in the order asked
-     * @param groupOfPart group of each part
+     * Creates a gather with one part per group.
+     *
+     * @param owners the owning group of each point, in request order
+     * @param groupOfPart the group id of each part
      */
     public GetGather(ReplyHandler target, int[] owners, int[] groupOfPart) {
         super(target, GetReplyDecoder.TEMPLATE_ID, groupOfPart.length);
@@ -48,7 +50,7 @@ public final class GetGather extends Gather {
         int[] asked = asked(groupOfPart[part]);
         GetReplyDecoder.PointsDecoder points = reply.points();
         if (points.count() != asked.length) {
-            note(ErrorCode.INTERNAL, "Expected " + asked.length + " points, but got " + points.count() + ".");
+            note(ErrorCode.INTERNAL, "expected " + asked.length + " points, but got " + points.count());
             return;
         }
         int[] payloadLengths = new int[asked.length];

@@ -49,7 +49,7 @@ public final class SearchBatchGather extends CoveringGather {
         if (queries.isEmpty()) {
             Stream.generate(Query::new).limit(hitCounts.length).forEach(queries::add);
         } else if (queries.size() != hitCounts.length) {
-            throw new IllegalArgumentException("Expected " + queries.size() + " results, but got " + hitCounts.length);
+            throw new IllegalArgumentException("expected " + queries.size() + " results, but got " + hitCounts.length);
         }
         for (int i = 0; i < hitCounts.length; i++) {
             hitCounts[i] = results.next().hitCount();

@@ -13,11 +13,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Merges the nearest points of all groups into the nearest of all, if the groups answered for every shard exactly once.
+ * Merges the hits of all groups into the overall top {@code k}, subject to the shard coverage check of
+ * {@link CoveringGather}.
  *
- * <p>Where each group tells its newest state it does not matter whether that is by the table that the search pinned or by a newer one, and a
- * shard that is being handed over may be answered for by both of its owners, as long as neither is written to: then each of its points is taken
- * once. Replicas that may be behind must answer by the table: one of them could still have a shard that has been elsewhere since.
+ * <p>During a migration, both the source and the destination may serve the same shard. A linearizable search accepts
+ * this if both report the shard as sealed (read-only), and removes the duplicate hits.
  */
 public final class SearchGather extends CoveringGather {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -35,11 +35,13 @@ public final class SearchGather extends CoveringGather {
     private int ef;
 
     /**
-     * @param table           by which the parts were asked
-     * @param parts           number of groups that own shards in it
-     * @param k               hits that are wanted
-     * @param isSmallerNearer whether a smaller score is a nearer point
-     * @param isNewest        whether the parts are linearizable
+     * Creates a gather for one search.
+     *
+     * @param table the shard table used to route the parts
+     * @param parts number of groups that own shards in that table
+     * @param k maximum number of hits
+     * @param isSmallerNearer whether lower scores are better
+     * @param isNewest whether the search is linearizable
      */
     public SearchGather(
             ReplyHandler target, ShardTable table, int parts, int k, boolean isSmallerNearer, boolean isNewest) {
@@ -57,7 +59,7 @@ public final class SearchGather extends CoveringGather {
         groupId = reply.groupId();
         index = reply.index();
         scanned += reply.scanned();
-        // What an older node says nothing of is exact.
+        // Older nodes omit the flag and always search exactly.
         exact &= reply.exact() != BooleanType.FALSE;
         ef = Math.max(ef, reply.ef());
         addCoverage(reply.shardCount(), reply.shardsHash());

@@ -9,14 +9,14 @@ import io.grape.codecs.sbe.WriteReplyEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Adds up what the groups did of one batch. */
+/** Sums the per-group results of a multi-group write. */
 public final class WriteGather extends Gather {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WriteReplyDecoder reply = new WriteReplyDecoder();
     private int changed;
     private boolean isDuplicate;
 
-    /** @param parts number of groups that the batch was divided over */
+    /** Creates a gather for a write that was split across {@code parts} groups. */
     public WriteGather(ReplyHandler target, int parts) {
         super(target, WriteReplyDecoder.TEMPLATE_ID, parts);
     }
@@ -32,8 +32,7 @@ public final class WriteGather extends Gather {
 
     @Override
     String partly(int succeeded, int all) {
-        return " " + succeeded + " of the " + all
-                + " groups that the batch was divided over have committed their part.";
+        return "; " + succeeded + " of the " + all + " groups involved in the write committed their part";
     }
 
     @Override

@@ -1,8 +1,8 @@
 /**
- * One request that concerns several groups: a part for each, and one outcome made of theirs.
+ * Merges the replies to requests that span several Raft groups. Internal to the client.
  *
- * <p>A gather stands between the parts' replies and the handler of the whole: it hears each part once, and calls the
- * handler once, with a reply frame as one group would have sent it. Parts are heard on the polling thread.
+ * <p>A {@link io.grape.client.gather.Gather} receives one outcome per part on the polling thread. It then calls the
+ * request's handler once, with a frame in the same format as a single-group reply.
  */
 @NullMarked
 package io.grape.client.gather;

@@ -16,13 +16,14 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network over Aeron: UDP with one subscription on a port that the platform chose for all nodes' answers, and shared
- * memory for the node that uses the same media driver.
+ * The Aeron implementation of {@link ClientNetwork}.
  *
- * <p>Over shared memory all clients of a driver have one channel, so each has a response stream of its own.
+ * <p>One UDP subscription on an ephemeral port receives the replies of all remote nodes. A node that shares the
+ * client's media driver is reached over IPC. All clients of a driver share the IPC channel, so each needs its own
+ * response stream id.
  */
 public final class AeronNetwork implements ClientNetwork {
-    /** Carries requests of 256 KiB, an eighth of it. */
+    /** Aeron limits a message to one eighth of the term length, so this allows requests of up to 256 KiB. */
     static final int REQUEST_TERM_LENGTH = 2 * 1024 * 1024;
 
     private static final long CLOSE_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -50,14 +51,13 @@ public final class AeronNetwork implements ClientNetwork {
     }
 
     /**
-     * Opens the socket on which nodes answer.
+     * Opens the reply subscriptions.
      *
-     * @param driver       closed with this network
-     * @param responseHost name or address of this machine as the nodes see it
-     * @param withIpc      listen on shared memory too
-     * @param responseStreamId  stream on which nodes answer; with IPC one that no other client of the driver has
-     * @param clock        monotonic
-     * @return the network
+     * @param driver the media driver, which is closed with this network
+     * @param responseHost local host name or address that the nodes can reach
+     * @param withIpc whether to subscribe over IPC as well
+     * @param responseStreamId stream id for replies; with IPC, must be unique among the driver's clients
+     * @param clock monotonic clock
      */
     public static AeronNetwork open(
             DriverHandle driver, String responseHost, boolean withIpc, int responseStreamId, NanoClock clock) {
@@ -126,7 +126,7 @@ public final class AeronNetwork implements ClientNetwork {
         if (!isClosed) {
             isClosed = true;
             if (driver.isEmbedded()) {
-                // The driver goes with us: give it a moment to send the last messages, which close the sessions.
+                // Give the embedded driver time to send the session close messages before it shuts down.
                 driver.idle().endRest();
                 driver.doWork();
                 LockSupport.parkNanos(CLOSE_LINGER_NS);

@@ -9,9 +9,15 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.agrona.concurrent.NanoClock;
 
-/** The polling thread's work: replies in, submissions taken over, sessions advanced, requests out, deadlines looked at. */
+/**
+ * The polling thread's duty cycle: polls replies, accepts submissions, maintains sessions, sends requests and checks
+ * deadlines.
+ */
 final class ClientAgent implements Agent {
-    /** The replies to all that may be in flight. With fewer in a turn the writes that follow them leave as few, and every node forces for those. */
+    /**
+     * Large enough to drain the replies to a full write window in one cycle. A lower limit would send the subsequent
+     * writes in smaller bursts, causing more fsyncs on every node.
+     */
     private static final int FRAGMENT_LIMIT = WriteWindow.LENGTH;
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -70,7 +76,7 @@ final class ClientAgent implements Agent {
             nextTickNs = nowNs + TICK_NS;
             requests.tick(nowNs);
             if (network.isFailed()) {
-                requests.failAll(ErrorCode.IO_FAILURE, "The media driver is lost; open a new client.");
+                requests.failAll(ErrorCode.IO_FAILURE, "the connection to the media driver was lost; create a new client");
             }
         }
         lookForQuiet(nowNs);
@@ -96,14 +102,14 @@ final class ClientAgent implements Agent {
     @Override
     public void onClose() {
         view.isTerminated(true);
-        // A callback that throws must keep nobody else from hearing the end, nor the driver from being closed.
+        // A callback that throws must not prevent other requests from failing or the driver from closing.
         try {
             drainAsClosed();
         } finally {
             try {
                 requests.failAll(
                         ErrorCode.CLIENT_CLOSED,
-                        "The client was closed while the request was in flight; its outcome is unknown.");
+                        "the client was closed while the request was in flight; its outcome is unknown");
             } finally {
                 sessions.close();
                 network.close();
@@ -111,7 +117,9 @@ final class ClientAgent implements Agent {
         }
     }
 
-    /** Fails what was submitted and not taken over; also called by a caller who finds the client closed. */
+    /**
+     * Fails all queued retries and submissions. Also called by application threads whose submission races with close.
+     */
     synchronized void drainAsClosed() {
         try {
             later.runAll();
@@ -124,12 +132,12 @@ final class ClientAgent implements Agent {
         List<ReplyHandler> refused = new ArrayList<>();
         for (RequestSlot slot = submissions.poll(); slot != null; slot = submissions.poll()) {
             refused.add(slot.requireHandler());
-            // Others may still wait for a place, and hear of the close when they have it.
+            // Release the slot so that callers blocked on the pool wake up and detect the close.
             requests.release(slot);
         }
         EvenIfOneThrows.forEach(
                 refused.size(),
-                i -> refused.get(i).onError(ErrorCode.CLIENT_CLOSED, "The client is closed; nothing was sent."));
+                i -> refused.get(i).onError(ErrorCode.CLIENT_CLOSED, "the client is closed; nothing was sent"));
     }
 
     @Override

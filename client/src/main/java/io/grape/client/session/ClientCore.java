@@ -20,15 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where callers meet the polling thread: they take a slot, encode their request into it, and submit it.
+ * The interface between application threads and the polling thread. A caller acquires a {@link RequestSlot}, encodes
+ * a request into it and submits it.
  *
- * <p>Any thread. The fields that only the polling thread knows (session, correlation id, client id, sequence,
- * acknowledged through) are written over the encoded request when it is sent.
+ * <p>The polling thread fills in the session id, correlation id, client id, sequence number and acknowledged sequence
+ * number before sending. Thread-safe unless noted otherwise.
  */
 public final class ClientCore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
     private static final int CLOSE_RETRY_MS = 5_000;
-    /** How long those that ask for the first time let those go first that ask again, and how often they look. */
+    /** The maximum time for which a new request yields to retries that are waiting for slots. */
     private static final long LONGEST_TURN_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -51,11 +52,13 @@ public final class ClientCore implements AutoCloseable {
     private final AtomicInteger repeating = new AtomicInteger();
 
     /**
-     * @param config      what it needs to know
-     * @param network     closed with this core
-     * @param clock       monotonic
-     * @param idle        how the polling thread waits
-     * @param randomStart tells the correlation ids of this instance from those of every other
+     * Creates a core without starting its polling thread.
+     *
+     * @param config session settings
+     * @param network the transport, which is closed with this core
+     * @param clock monotonic clock
+     * @param idle idle strategy of the polling thread
+     * @param randomStart random value that keeps correlation ids distinct from those of other instances
      */
     public ClientCore(
             SessionConfig config, ClientNetwork network, NanoClock clock, IdleStrategy idle, long randomStart) {
@@ -77,7 +80,7 @@ public final class ClientCore implements AutoCloseable {
                 requests,
                 replies,
                 view);
-        runner = new AgentRunner(idle, failure -> LOG.error("client: {}", failure.getMessage(), failure), null, agent);
+        runner = new AgentRunner(idle, failure -> LOG.error("Error on the client polling thread: {}", failure.getMessage(), failure), null, agent);
     }
 
     /** Starts the polling thread. */
@@ -90,20 +93,21 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Does one turn of the polling thread's work, for an owner that has one thread for everything and calls this instead of
-     * {@link #start}; that thread is then the polling thread.
+     * Runs one duty cycle on the calling thread. A single-threaded owner calls this repeatedly instead of
+     * {@link #start}.
      *
-     * @return work done
+     * @return the amount of work done
      */
     public int doWork() {
         return agent.doWork();
     }
 
     /**
-     * Waits until a first node has given a session and the shard table.
+     * Waits until the first session is open and a shard table has been received.
      *
-     * @param timeoutNs longest wait
-     * @throws GrapeException TIMED_OUT, or the code with which a node refused for good
+     * @param timeoutNs maximum time to wait
+     * @throws GrapeException with {@code TIMED_OUT}, or with the node's error code if it rejects the session
+     *     permanently
      */
     public void awaitSession(long timeoutNs) {
         long deadlineNs = System.nanoTime() + timeoutNs;
@@ -113,12 +117,11 @@ public final class ClientCore implements AutoCloseable {
         } catch (TimeoutException late) {
             throw new GrapeException(
                     ErrorCode.TIMED_OUT,
-                    "No node answered at " + config.endpoints()
-                            + ". Check that they run, that UDP reaches them, and that they can send UDP to this machine.",
+                    "no node responded at " + config.endpoints() + "; check that the nodes are running and that UDP traffic is allowed in both directions",
                     late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new GrapeException(ErrorCode.TIMED_OUT, "Interrupted while connecting.", interrupted);
+            throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while connecting", interrupted);
         } catch (ExecutionException refused) {
             if (refused.getCause() instanceof GrapeException known) {
                 throw new GrapeException(known.code(), String.valueOf(known.getMessage()), known);
@@ -128,11 +131,11 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Takes a free slot.
+     * Acquires a request slot, waiting if none is free.
      *
-     * @param timeoutNs longest wait; the polling thread itself never waits
-     * @return a slot to fill and submit, or to give back by {@link #abandon}
-     * @throws GrapeException BACK_PRESSURE if none is free in time, CLIENT_CLOSED
+     * @param timeoutNs maximum time to wait; ignored on the polling thread, which never waits
+     * @return a slot that the caller must submit or {@link #abandon}
+     * @throws GrapeException with {@code BACK_PRESSURE} if the wait times out, or {@code CLIENT_CLOSED}
      */
     @HotPath
     public RequestSlot acquire(long timeoutNs) {
@@ -149,11 +152,7 @@ public final class ClientCore implements AutoCloseable {
         return slot;
     }
 
-    /**
-     * Takes a free slot if there is one now.
-     *
-     * @return a slot, or null
-     */
+    /** Acquires a request slot without waiting, or returns null if none is free. */
     public @Nullable RequestSlot tryAcquire() {
         checkOpen();
         try {
@@ -166,40 +165,40 @@ public final class ClientCore implements AutoCloseable {
     private static GrapeException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
         return new GrapeException(
-                ErrorCode.BACK_PRESSURE, "Interrupted while waiting for a free place; nothing was sent.", cause);
+                ErrorCode.BACK_PRESSURE, "interrupted while waiting for a request slot; nothing was sent", cause);
     }
 
     private GrapeException backPressure() {
         return new GrapeException(
                 ErrorCode.BACK_PRESSURE,
-                "All " + config.maxInFlight() + " places for requests in flight are taken; nothing was sent.");
+                "all " + config.maxInFlight() + " request slots are in use, so nothing was sent; retry later or increase maxInFlight");
     }
 
     private void checkOpen() {
         if (view.isTerminated() || runner.isClosed()) {
-            throw new GrapeException(ErrorCode.CLIENT_CLOSED, "The client is closed.");
+            throw new GrapeException(ErrorCode.CLIENT_CLOSED, "the client is closed");
         }
     }
 
-    /** Returns whether no request has been under way for a second, so that nothing is due but to keep the sessions. Any thread. */
+    /** Returns whether no request or retry has been pending for at least one second. */
     public boolean isQuiet() {
         return agent.isQuiet();
     }
 
-    /** Gives back a slot that was not submitted. */
+    /** Releases a slot that was not submitted. */
     public void abandon(RequestSlot slot) {
         pool.release(slot);
     }
 
     /**
-     * Hands a request to the polling thread.
+     * Submits a request for the metadata group, transferring ownership of the slot to the polling thread.
      *
-     * @param slot      holds the encoded request
-     * @param length    of the request, bytes
-     * @param isWrite   it carries client id and sequence
-     * @param target    a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}
-     * @param handler   hears the outcome
-     * @param timeoutNs from now to its deadline
+     * @param slot the slot that contains the encoded request
+     * @param length request length in bytes
+     * @param isWrite whether the request needs a client id and sequence number
+     * @param target a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}
+     * @param handler receives the outcome
+     * @param timeoutNs time until the request's deadline
      */
     @HotPath
     public void submit(
@@ -208,9 +207,9 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * As the other, for a request of a group.
+     * Submits a request for the given group.
      *
-     * @param groupId group that the request is for; {@link RequestSlot#LEADER} is the leader of it
+     * @see #submit(RequestSlot, int, boolean, int, ReplyHandler, long)
      */
     @HotPath
     public void submit(
@@ -226,9 +225,9 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * As the other, for a write whose sequence its caller chose.
+     * Submits a write with a caller-assigned sequence number to the group's leader.
      *
-     * @param sequence above every sequence so far
+     * @param sequence must be greater than all earlier sequence numbers
      */
     public void submitWrite(
             RequestSlot slot, int length, int groupId, long sequence, ReplyHandler handler, long timeoutNs) {
@@ -253,17 +252,20 @@ public final class ClientCore implements AutoCloseable {
         }
     }
 
-    /** Says what is to be done with requests whose points belong to several groups by now. Any thread. */
+    /** Sets the handler for requests that must be split again after a shard migration. */
     public void redivider(Redivider redivider) {
         slotRoute.redivider(redivider);
     }
 
-    /** Returns the clock that deadlines are measured by, nanoseconds. */
+    /** Returns the current time, in nanoseconds, of the clock used for deadlines. */
     public long nanoTime() {
         return clock.nanoTime();
     }
 
-    /** Lets the polling thread do something after a pause; at once, and in vain, when the client is closed. Any thread. */
+    /**
+     * Runs a task on the polling thread after a delay. If the client is closed, the task runs immediately on the
+     * calling thread.
+     */
     public void later(long pauseNs, Runnable work) {
         later.add(clock.nanoTime() + pauseNs, work);
         if (view.isTerminated()) {
@@ -271,14 +273,16 @@ public final class ClientCore implements AutoCloseable {
         }
     }
 
-    /** A call that was refused found no places to be sent again (1), or waits for them no more (-1). */
+    /**
+     * Adjusts the number of retries that are waiting for slots: 1 when a retry starts waiting, and -1 when it stops.
+     */
     public void repeating(int change) {
         repeating.addAndGet(change);
     }
 
     /**
-     * Waits while calls that were refused lack places to be sent again, but not for long. They have waited before, and need several places at
-     * once: callers that take each place as it gets free would leave them none. Does nothing on the polling thread.
+     * Blocks for a bounded time while retries are waiting for slots. A retry needs several slots at once, and would
+     * starve if new requests took each slot as it became free. Does nothing on the polling thread.
      */
     public void letRepeatedGoFirst() {
         long beganNs = clock.nanoTime();
@@ -290,81 +294,84 @@ public final class ClientCore implements AutoCloseable {
         }
     }
 
-    /** Asks the nodes for a newer shard table. Polling thread. */
+    /** Requests a newer shard table from all nodes. Must be called on the polling thread. */
     public void askRoutes() {
         sessions.askAllRoutes();
     }
 
-    /** Returns whether the caller is the polling thread, which must never wait for itself. */
+    /** Returns whether the current thread is the polling thread, on which blocking calls would deadlock. */
     public boolean isPollingThread() {
         return Thread.currentThread() == runner.thread();
     }
 
-    /** Returns the most requests that may be without an outcome. */
+    /** Returns the total number of request slots. */
     public int maxInFlight() {
         return config.maxInFlight();
     }
 
-    /** Returns the longest request that the nodes accept, bytes. */
+    /** Returns the maximum request size that the cluster accepts, in bytes. */
     public int maxMessageLength() {
         return view.maxMessageLength();
     }
 
-    /** Returns the most points of one write. */
+    /** Returns the maximum number of points per write. */
     public int maxBatchPoints() {
         return view.maxBatchPoints();
     }
 
-    /** Returns the newest shard table that a node told of, or null while none has; any thread. */
+    /** Returns the latest known shard table, or null if none has been received. */
     public @Nullable ShardTable table() {
         return view.table();
     }
 
-    /** Returns the ids of the members as they were last told, ascending. */
+    /** Returns the last known member ids, in ascending order. */
     public List<Integer> memberIds() {
         return view.memberIds();
     }
 
-    /** Returns the leader of group 0 as it is known here, or -1. */
+    /** Returns the metadata group's last known leader, or -1. */
     public int leaderNodeId() {
         return leaders.metadataNodeId();
     }
 
-    /** Returns the node that writes go to now, or -1. */
+    /**
+     * Returns the id of the metadata group's leader, or of the pinned node, if a session with it is open; otherwise
+     * -1.
+     */
     public int connectedNodeId() {
         return view.connectedNodeId();
     }
 
-    /** Returns the highest sequence given so far, or one less than the first. */
+    /** Returns the highest sequence number assigned, or the first sequence number minus one if there is none. */
     public long lastSequence() {
         return window.lastSequence();
     }
 
     /**
-     * Lets the nodes forget the outcomes of no more writes than those up to a sequence, until it is raised.
+     * Limits the sequence number up to which nodes may discard deduplication records.
      *
-     * @param sequence at least one less than the first, and never less than before
+     * @param sequence at least the first sequence number minus one; must never decrease
      */
     public void acknowledgeThrough(long sequence) {
         window.tellThrough(sequence);
     }
 
-    /** Returns the number of requests without an outcome. */
+    /** Returns the number of request slots in use. */
     public int inFlight() {
         return pool.inUse();
     }
 
-    /** Returns how often a request was sent again. */
+    /** Returns the total number of resends. */
     public long resends() {
         return requests.resends();
     }
 
-    /** Returns how many replies came too late or twice. */
+    /** Returns the number of late or duplicate replies that were discarded. */
     public long strayReplies() {
         return requests.strayReplies();
     }
 
-    /** Returns how many messages could not be read. */
+    /** Returns the number of malformed messages that were discarded. */
     public long malformedReplies() {
         return replies.malformedReplies();
     }
@@ -373,7 +380,7 @@ public final class ClientCore implements AutoCloseable {
         return new IllegalStateException("more submissions than slots");
     }
 
-    /** Ends everything in flight with CLIENT_CLOSED and stops the polling thread. Idempotent. */
+    /** Fails all in-flight requests with {@code CLIENT_CLOSED} and stops the polling thread. Idempotent. */
     @Override
     public void close() {
         if (isPollingThread()) {
@@ -382,6 +389,6 @@ public final class ClientCore implements AutoCloseable {
         if (idle instanceof WakeableIdle wakeable) {
             wakeable.endRest();
         }
-        runner.close(CLOSE_RETRY_MS, thread -> LOG.warn("the polling thread does not stop: {}", thread.getState()));
+        runner.close(CLOSE_RETRY_MS, thread -> LOG.warn("Client polling thread has not stopped: state={}", thread.getState()));
     }
 }

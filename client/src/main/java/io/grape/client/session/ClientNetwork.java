@@ -3,43 +3,41 @@ package io.grape.client.session;
 import io.grape.transport.MessageHandler;
 import org.jspecify.annotations.Nullable;
 
-/** What carries the client's messages: Aeron, or a simulated network. Polling thread only. */
+/** The client's transport, implemented by Aeron or by a simulated network. Used only by the polling thread. */
 public interface ClientNetwork {
-    /** Endpoint of the node that shares this machine and the media driver. */
+    /** The endpoint that denotes the local node sharing the client's media driver. */
     String IPC_ENDPOINT = "ipc";
 
     /**
-     * Opens a way to a node; returns at once.
+     * Opens a link to a node without blocking.
      *
-     * @param endpoint host:port, or {@link #IPC_ENDPOINT}
-     * @return a link whose offers are NOT_CONNECTED until the node listens
+     * @param endpoint {@code host:port} or {@link #IPC_ENDPOINT}
+     * @return a link whose offers return {@code NOT_CONNECTED} until the connection is established
      */
     NodeLink open(String endpoint);
 
     /**
-     * Returns the channel on which a node is to answer.
-     *
-     * @param endpoint of the node
-     * @return a channel, or null while it is not known yet
+     * Returns the channel to which the node at {@code endpoint} should send replies, or null if it is not yet
+     * resolved.
      */
     @Nullable
     String responseChannel(String endpoint);
 
-    /** Returns the stream on which nodes answer. */
+    /** Returns the stream id to which nodes send replies. */
     int responseStreamId();
 
     /**
-     * Hands on what nodes have sent.
+     * Polls for incoming messages.
      *
-     * @param handler takes whole messages
-     * @param limit   most fragments
-     * @return fragments polled
+     * @param handler receives reassembled messages
+     * @param limit maximum number of fragments to read
+     * @return the amount of work done
      */
     int poll(MessageHandler handler, int limit);
 
-    /** Returns whether the network is lost for good. */
+    /** Returns whether the transport has failed permanently. */
     boolean isFailed();
 
-    /** Frees sockets and files. Idempotent. */
+    /** Releases sockets and files. Idempotent. */
     void close();
 }

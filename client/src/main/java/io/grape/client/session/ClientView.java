@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What callers on other threads may know: written by the polling thread, read by anyone. */
+/** Client state that the polling thread publishes for other threads to read. */
 final class ClientView {
-    /** Completes when the first node gave a session; fails if a node refused for good. */
+    /**
+     * Completes with the id of the first node to open a session, or fails if a node rejects the session permanently.
+     */
     final CompletableFuture<Integer> firstSession = new CompletableFuture<>();
 
     /** Completes with the first shard table. */
@@ -33,7 +35,7 @@ final class ClientView {
         return maxBatchPoints;
     }
 
-    /** Takes a table over if it is newer than the one held; polling thread. */
+    /** Installs a shard table if it is newer than the current one. Called on the polling thread. */
     void install(ShardTable candidate) {
         ShardTable held = table;
         if (held == null || candidate.epoch() > held.epoch()) {
@@ -42,7 +44,7 @@ final class ClientView {
         }
     }
 
-    /** Returns the newest table heard of, or null while there is none. */
+    /** Returns the latest known shard table, or null if none has been received. */
     @Nullable
     ShardTable table() {
         return table;

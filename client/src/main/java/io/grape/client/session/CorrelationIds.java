@@ -3,13 +3,14 @@ package io.grape.client.session;
 import io.grape.codecs.RequestField;
 
 /**
- * Correlation ids that no other client instance used: a counter from a random start, and the slot in the low bits.
+ * Generates correlation ids, which consist of a counter in the high bits and a slot index in the low bits. Not
+ * thread-safe.
  *
- * <p>A port that the platform gives out again may still receive answers that were meant for a dead client; the random
- * start keeps them from being taken for answers to this one.
+ * <p>The counter starts at a random value, because a reused ephemeral port can receive late replies that were
+ * addressed to a previous client.
  */
 final class CorrelationIds {
-    /** Low bits that hold the slot. */
+    /** Number of low bits that hold the slot index. */
     static final int SLOT_BITS = Integer.numberOfTrailingZeros(WriteWindow.LENGTH);
 
     private static final long SLOT_MASK = (1L << SLOT_BITS) - 1;
@@ -26,7 +27,7 @@ final class CorrelationIds {
         return (counter << SLOT_BITS) | slot;
     }
 
-    /** Gives a request another id: answers to what was sent under the one before are not heard from now on. */
+    /** Assigns a new id to a request. Replies that carry its previous id are ignored from then on. */
     void renew(RequestSlot request) {
         request.correlationId = next(request.index);
         RequestFields.putLong(request.buffer, RequestField.CORRELATION_ID, request.correlationId);

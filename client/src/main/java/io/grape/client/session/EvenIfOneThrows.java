@@ -4,15 +4,13 @@ import java.util.function.IntConsumer;
 import org.agrona.LangUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Tells everybody, also those who come after one that throws; what was thrown first is thrown at the end, with the rest. Stateless. */
+/** Invokes a series of callbacks, continuing even if some of them throw. */
 final class EvenIfOneThrows {
     private EvenIfOneThrows() {}
 
     /**
-     * Does the work for 0 to one less than the count, in order.
-     *
-     * @param count how many
-     * @param work  done once for each
+     * Invokes the callback for each index from 0 to {@code count - 1}. Then rethrows the first exception, if any,
+     * with later ones attached as suppressed.
      */
     static void forEach(int count, IntConsumer work) {
         Throwable first = null;

@@ -3,7 +3,7 @@ package io.grape.client.session;
 import io.grape.platform.HotPath;
 import java.util.Arrays;
 
-/** The highest index of each group's log that a node said is committed. Polling thread. */
+/** Tracks the highest log index known to be committed in each group. Used only by the polling thread. */
 final class KnownIndexes {
     private long[] byGroup = new long[8];
 

@@ -6,9 +6,9 @@ import java.util.List;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
- * What the polling thread does again after a pause: requests that are sent anew by a newer shard table.
+ * A queue of delayed tasks, used to retry requests with a newer shard table.
  *
- * <p>Any thread adds; the polling thread runs. Looking allocates nothing while there is nothing to do.
+ * <p>Any thread may add tasks, and the polling thread runs them. Polling an empty queue does not allocate.
  */
 final class LaterWork {
     private final ManyToOneConcurrentLinkedQueue<Item> added = new ManyToOneConcurrentLinkedQueue<>();
@@ -20,7 +20,7 @@ final class LaterWork {
         added.add(new Item(atNs, work));
     }
 
-    /** Runs what is due; what that adds waits for the next call. */
+    /** Runs the tasks that are due. Any tasks that they add are deferred to a later call. */
     @HotPath
     int doWork(long nowNs) {
         return isEmpty() ? 0 : runDue(nowNs);
@@ -53,7 +53,7 @@ final class LaterWork {
         }
     }
 
-    /** Runs everything at once: the client is closed, which each of them finds out for itself. */
+    /** Runs all tasks immediately at shutdown. Each task detects that the client is closed and fails its request. */
     void runAll() {
         takeOver();
         List<Item> last = List.copyOf(waiting);

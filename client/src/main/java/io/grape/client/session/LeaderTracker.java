@@ -1,23 +1,23 @@
 package io.grape.client.session;
 
 /**
- * Who leads, by the newest word of any node.
+ * Tracks one group's leader from the hints that nodes send. Hints from older terms are ignored.
  *
- * <p>A word with an older term than the newest heard is not believed. Polling thread writes; {@link #nodeId} from any.
+ * <p>Only the polling thread updates the tracker. Any thread may call {@link #nodeId}.
  */
 final class LeaderTracker {
-    /** No node. */
+    /** The node id that means no leader is known. */
     static final int UNKNOWN = -1;
 
     private volatile int nodeId = UNKNOWN;
     private long term = -1;
 
     /**
-     * Takes a node's word.
+     * Processes a leader hint.
      *
-     * @param leaderNodeId leader as that node knows it, or -1
-     * @param leaderTerm   term in which it leads
-     * @return whether another leader is believed now than before
+     * @param leaderNodeId the leader according to the sender, or -1
+     * @param leaderTerm that leader's term
+     * @return whether the tracked leader changed
      */
     boolean onWord(int leaderNodeId, long leaderTerm) {
         if (leaderTerm < term || leaderNodeId == UNKNOWN) {
@@ -30,11 +30,11 @@ final class LeaderTracker {
     }
 
     /**
-     * Takes a node's word that it does not lead.
+     * Processes a not-leader rejection, which is ignored unless it comes from the tracked leader.
      *
-     * @param source       the node that refused
-     * @param leaderNodeId leader as that node knows it, or -1
-     * @return whether another leader is believed now than before
+     * @param source the node that rejected the request
+     * @param leaderNodeId the leader according to that node, or -1
+     * @return whether the tracked leader changed
      */
     boolean onRefusal(int source, int leaderNodeId) {
         if (nodeId != source) {
@@ -44,7 +44,7 @@ final class LeaderTracker {
         return true;
     }
 
-    /** Forgets a leader that does not answer; a new word, also of the same term, is believed again. */
+    /** Clears an unreachable leader. A later hint for the same term can restore it. */
     void forget() {
         nodeId = UNKNOWN;
     }

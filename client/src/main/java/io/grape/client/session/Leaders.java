@@ -2,15 +2,15 @@ package io.grape.client.session;
 
 import org.agrona.collections.Int2ObjectHashMap;
 
-/** Who leads each group, by the newest word of any node. Polling thread; the leader of group 0 may be asked by any. */
+/** Caches the last known leader of each group. Used only by the polling thread, except for {@link #metadataNodeId}. */
 final class Leaders {
-    /** The group that knows the collections and the shard table. */
+    /** The id of the group that stores the collection catalog and the shard table. */
     static final int METADATA = 0;
 
     private final LeaderTracker metadata = new LeaderTracker();
     private final Int2ObjectHashMap<LeaderTracker> others = new Int2ObjectHashMap<>();
 
-    /** Returns the tracker of a group; there is one for each group that was ever asked about. */
+    /** Returns a group's tracker, creating it on first use. */
     LeaderTracker of(int groupId) {
         if (groupId == METADATA) {
             return metadata;
@@ -25,12 +25,12 @@ final class Leaders {
         return tracker;
     }
 
-    /** Returns the leader of group 0, or -1. Any thread. */
+    /** Returns the metadata group's leader, or -1. Thread-safe. */
     int metadataNodeId() {
         return metadata.nodeId();
     }
 
-    /** Forgets a node that does not answer, in every group that it led. */
+    /** Clears an unreachable node as the leader of all groups, and returns whether it led any. */
     boolean forget(int nodeId) {
         boolean forgot = forget(metadata, nodeId);
         for (LeaderTracker tracker : others.values()) {

@@ -3,23 +3,25 @@ package io.grape.client.session;
 import io.grape.transport.SendOutcome;
 import org.agrona.DirectBuffer;
 
-/** The way to one node; polling thread only. */
+/** An outbound connection to one node. Used only by the polling thread. */
 public interface NodeLink {
     /**
-     * Offers one message.
+     * Attempts to send a message without blocking.
      *
-     * @param buffer holds the message
-     * @param offset of its first byte
-     * @param length of the message in bytes
-     * @return what became of it
+     * @param buffer the buffer that contains the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
+     * @return {@code SENT}, or the reason that the message was not sent
      */
     SendOutcome offer(DirectBuffer buffer, int offset, int length);
 
-    /** Returns how often the node's host has answered that nobody listens at its port; always 0 on a network that does not tell. */
+    /**
+     * Returns the number of port-unreachable errors from the node's host, or 0 if the transport does not report them.
+     */
     default long refusals() {
         return 0;
     }
 
-    /** Gives the way up. Idempotent. */
+    /** Closes the link. Idempotent. */
     void close();
 }

@@ -9,17 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This client's session with one node.
+ * The client's session with one node. Used only by the polling thread.
  *
- * <pre>
- * CONNECTING --SessionEvent OPEN--> OPEN --silence, lost link, unknown session--> CONNECTING
- * OPEN --its port is closed--> BACKING_OFF
- * CONNECTING --no answer, refused--> BACKING_OFF --pause over--> CONNECTING
- * any --close--> CLOSED
- * </pre>
+ * <pre>{@code
+ * CONNECTING  -> OPEN         the node accepted the session
+ * CONNECTING  -> BACKING_OFF  the attempt timed out or was rejected
+ * OPEN        -> CONNECTING   ping timeout, lost link or unknown session
+ * OPEN        -> BACKING_OFF  port unreachable, or the node is stopping or closed the session
+ * BACKING_OFF -> CONNECTING   the backoff elapsed
+ * any         -> CLOSED       close() was called
+ * }</pre>
  *
- * <p>Polling thread. A node that was restarted cannot say that it does not know a session, because it no longer knows
- * where to answer; so an open session pings, and its silence is what makes it connect again.
+ * <p>A restarted node cannot report that a session is unknown, because it has lost the response channel. An open
+ * session therefore pings the node and reconnects if the replies stop.
  */
 final class NodeSession {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSession.class);
@@ -30,15 +32,15 @@ final class NodeSession {
     private static final int MAX_ATTEMPT_DOUBLINGS = 3;
     private static final long NULL_SESSION_ID = -1;
 
-    /** Where the session stands. */
+    /** The session's lifecycle state. */
     enum State {
-        /** Asking the node for a session. */
+        /** Waiting for the node to accept a connect request. */
         CONNECTING,
         /** Requests may be sent. */
         OPEN,
-        /** Pausing after the node did not answer or refused. */
+        /** Waiting to reconnect after a failure or rejection. */
         BACKING_OFF,
-        /** Given up. */
+        /** Permanently closed. */
         CLOSED
     }
 
@@ -54,7 +56,7 @@ final class NodeSession {
     private long connectCorrelationId;
     private int maxMessageLength;
     private int maxBatchPoints;
-    /** CONNECTING: gives up after this; BACKING_OFF: connects after this. */
+    /** The connect deadline while CONNECTING, or the time of the next attempt while BACKING_OFF. */
     private long stateDeadlineNs;
 
     private long nextOfferNs;
@@ -62,10 +64,14 @@ final class NodeSession {
     private long lastHeardNs;
     private long refusalsWhenOpened;
     private long backOffNs = MIN_BACK_OFF_NS;
-    /** Connects without an answer, one after the other. */
+    /** Consecutive connect timeouts, capped at {@link #MAX_ATTEMPT_DOUBLINGS}. */
     private int unanswered;
 
-    /** @param heldEpoch of the shard table that the client has, or -1 */
+    /**
+     * Creates a session that connects on its first duty cycle.
+     *
+     * @param heldEpoch supplies the epoch of the client's shard table, or -1 if it has none
+     */
     NodeSession(
             String endpoint,
             ClientNetwork network,
@@ -83,11 +89,11 @@ final class NodeSession {
     }
 
     /**
-     * Advances connecting, pings and pauses.
+     * Drives connection attempts, pings and backoff.
      *
-     * @param nowNs             monotonic
-     * @param nextCorrelationId id for a connect, if one is begun now
-     * @return 1 if something was sent or changed
+     * @param nowNs current monotonic time
+     * @param nextCorrelationId the id to use if a connection attempt starts
+     * @return 1 if a message was sent or the state changed, otherwise 0
      */
     int doWork(long nowNs, long nextCorrelationId) {
         return switch (state) {
@@ -97,7 +103,7 @@ final class NodeSession {
                 if (nowNs - stateDeadlineNs < 0) {
                     yield 0;
                 }
-                connect(nowNs, nextCorrelationId, "pause is over");
+                connect(nowNs, nextCorrelationId, "backoff elapsed");
                 yield 1;
             }
             case CLOSED -> 0;
@@ -106,9 +112,9 @@ final class NodeSession {
 
     private int doConnecting(long nowNs) {
         if (nowNs - stateDeadlineNs >= 0) {
-            // The answer may be on its way, and says nothing once there is another connect: that one waits longer.
+            // A new attempt ignores late replies to this one, so lengthen the timeout in case the node is just slow.
             unanswered = Math.min(MAX_ATTEMPT_DOUBLINGS, unanswered + 1);
-            backOff(nowNs, "no answer to connect");
+            backOff(nowNs, "connect timed out");
             return 1;
         }
         String responseChannel = network.responseChannel(endpoint);
@@ -125,11 +131,11 @@ final class NodeSession {
 
     private int doOpen(long nowNs, long nextCorrelationId) {
         if (link.refusals() > refusalsWhenOpened) {
-            backOff(nowNs, "its port is closed");
+            backOff(nowNs, "port unreachable");
             return 1;
         }
         if (nowNs - lastHeardNs > PING_INTERVAL_NS + attemptTimeoutNs) {
-            connect(nowNs, nextCorrelationId, "silence");
+            connect(nowNs, nextCorrelationId, "ping timed out");
             return 1;
         }
         if (nowNs - nextPingNs < 0) {
@@ -141,7 +147,7 @@ final class NodeSession {
         return 1;
     }
 
-    /** Asks the node for its state, who leads above all; the answer also shows that the session lives. */
+    /** Requests the node's status and routes, to discover leaders and confirm that the session is alive. */
     void ping() {
         if (state == State.OPEN) {
             link.offer(messages.buffer, 0, messages.ping(sessionId));
@@ -149,7 +155,7 @@ final class NodeSession {
         }
     }
 
-    /** Asks who leads which group, and for the shard table if it is newer than the one held. */
+    /** Requests the leader of each group, and the shard table if the node has a newer one. */
     void askRoutes() {
         if (state == State.OPEN) {
             link.offer(messages.buffer, 0, messages.routes(sessionId, heldEpoch.getAsLong()));
@@ -157,11 +163,11 @@ final class NodeSession {
     }
 
     /**
-     * Begins to open the session, or opens it anew.
+     * Starts connecting or reconnecting.
      *
-     * @param nowNs         monotonic
-     * @param correlationId unique
-     * @param reason        for the log
+     * @param nowNs current monotonic time
+     * @param correlationId unique id for this attempt
+     * @param reason the reason to log
      */
     void connect(long nowNs, long correlationId, String reason) {
         become(State.CONNECTING, reason);
@@ -170,7 +176,7 @@ final class NodeSession {
         nextOfferNs = nowNs;
     }
 
-    /** The node answered a connect with a session. */
+    /** Handles the node's acceptance of a connect request. */
     void onOpen(long newSessionId, int node, int messageLimit, int batchLimit, long nowNs) {
         sessionId = newSessionId;
         nodeId = node;
@@ -184,20 +190,20 @@ final class NodeSession {
         become(State.OPEN, "accepted");
     }
 
-    /** The node does not answer or refused: pause, each time longer. */
+    /** Delays the next connection attempt with exponential backoff. */
     void backOff(long nowNs, String reason) {
         become(State.BACKING_OFF, reason);
         stateDeadlineNs = nowNs + backOffNs;
         backOffNs = Math.min(MAX_BACK_OFF_NS, backOffNs * 2);
     }
 
-    /** Something came on this session. */
+    /** Records that a message was received on this session. */
     @HotPath
     void onHeard(long nowNs) {
         lastHeardNs = nowNs;
     }
 
-    /** Returns whether nothing came on this session for longer than one attempt. */
+    /** Returns whether no message has been received for longer than the attempt timeout. */
     boolean isSilent(long nowNs) {
         return nowNs - lastHeardNs > attemptTimeoutNs;
     }
@@ -209,12 +215,12 @@ final class NodeSession {
 
     private void become(State next, String reason) {
         if (next != state) {
-            LOG.debug("session endpoint={} nodeId={} {} -> {}: {}", endpoint, nodeId, state, next, reason);
+            LOG.debug("Session state changed: endpoint={} nodeId={} from={} to={} reason={}", endpoint, nodeId, state, next, reason);
             state = next;
         }
     }
 
-    /** Tells the node and gives the link up. Idempotent. */
+    /** Notifies the node and closes the link. Idempotent. */
     void close() {
         if (state == State.OPEN) {
             link.offer(messages.buffer, 0, messages.close(sessionId));

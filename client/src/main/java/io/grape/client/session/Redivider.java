@@ -3,19 +3,19 @@ package io.grape.client.session;
 import org.agrona.DirectBuffer;
 
 /**
- * Sends a request of one group again whose points belong to several groups by now, or whose group does not own all shards any
- * more: in parts, by the newest table. Called on the polling thread.
+ * Splits a single-group request using the latest shard table, after a migration has spread its shards over several
+ * groups. Called on the polling thread.
  */
 @FunctionalInterface
 public interface Redivider {
     /**
-     * Takes a request over; its handler hears the outcome from here on. Nothing of the request was done.
+     * Resubmits a request that has had no effect so far, and takes responsibility for completing its handler.
      *
-     * @param request    the frame, header first; valid during this call
-     * @param target     a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}
-     * @param attachment what the caller gave to {@link RequestSlot#attach}
-     * @param handler    of the request
-     * @param timeoutNs  until its deadline
+     * @param request the request frame, including its header; valid only during this call
+     * @param target a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}
+     * @param attachment the value passed to {@link RequestSlot#attach}
+     * @param handler receives the outcome
+     * @param timeoutNs time remaining until the request's deadline
      */
     void divide(DirectBuffer request, int target, Object attachment, ReplyHandler handler, long timeoutNs);
 }

@@ -3,13 +3,13 @@ package io.grape.client.session;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * An ErrorReply.
+ * A decoded {@code ErrorReply}.
  *
- * @param sessionId     session of the attempt that it answers
- * @param correlationId of the request
- * @param code          why
- * @param retryAfterMs  milliseconds to wait before a retry; -1 if a retry cannot help
- * @param leaderNodeId  leader as the node knows it, or -1
- * @param text          for people
+ * @param sessionId the session on which the rejected attempt was sent
+ * @param correlationId the request's correlation id
+ * @param code the error code
+ * @param retryAfterMs suggested retry delay in milliseconds; -1 if the request is not retryable
+ * @param leaderNodeId the leader according to the node, or -1
+ * @param text human-readable description
  */
 record Refusal(long sessionId, long correlationId, ErrorCode code, int retryAfterMs, int leaderNodeId, String text) {}

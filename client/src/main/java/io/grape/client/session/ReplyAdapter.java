@@ -17,7 +17,10 @@ import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 
-/** Takes what nodes send, checks it, and hands it to the sessions or to the request that it answers. Polling thread. */
+/**
+ * Validates incoming messages and dispatches them to {@link SessionPool} or {@link RequestTracker}. Runs on the
+ * polling thread.
+ */
 final class ReplyAdapter implements MessageHandler {
     private static final Operation[] OPERATIONS = Operation.values();
     private static final int SESSION_ID_OFFSET =
@@ -25,7 +28,7 @@ final class ReplyAdapter implements MessageHandler {
     private static final int CORRELATION_ID_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + WriteReplyDecoder.correlationIdEncodingOffset();
 
-    /** The same in every reply that names the position it saw or made. */
+    /** All replies that carry a log position store it at the same offset. */
     private static final int INDEX_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + WriteReplyDecoder.indexEncodingOffset();
 
@@ -116,7 +119,7 @@ final class ReplyAdapter implements MessageHandler {
         }
     }
 
-    /** Who leads which group, and perhaps a newer table. */
+    /** Updates the group leaders, and the shard table if the reply contains a newer one. */
     private void onRoutes(DirectBuffer buffer, int offset, int length) {
         routeReply.wrapAndApplyHeader(buffer, offset, header);
         sessions.onHeard(routeReply.sessionId(), nowNs);
@@ -150,7 +153,7 @@ final class ReplyAdapter implements MessageHandler {
                 nowNs);
     }
 
-    /** Returns how many messages could not be read; any thread. */
+    /** Returns the number of malformed messages that were discarded. Thread-safe. */
     long malformedReplies() {
         return malformedReplies.get();
     }

@@ -3,53 +3,54 @@ package io.grape.client.session;
 import io.grape.codecs.sbe.ErrorCode;
 import org.agrona.DirectBuffer;
 
-/** Hears the one outcome of a request, on the polling thread; must not block. Exactly one of the two is called, once. */
+/**
+ * Receives the outcome of a request: exactly one call to {@link #onReply}, {@link #onError} or {@link #onCancelled}.
+ * Methods are called on the client's polling thread and must not block.
+ */
 public interface ReplyHandler {
     /**
-     * The request was answered.
+     * Called when the request succeeds.
      *
-     * @param templateId template of the reply
-     * @param buffer     holds the reply's frame, which was checked; valid during this call
-     * @param offset     of its message header
-     * @param length     of the frame in bytes
+     * @param templateId the reply's SBE template id
+     * @param buffer contains the validated reply frame; valid only during this call
+     * @param offset offset of the frame's message header
+     * @param length frame length in bytes
      */
     void onReply(int templateId, DirectBuffer buffer, int offset, int length);
 
     /**
-     * One of the groups that the request was divided over has answered; called for each of them before the outcome, and not at
-     * all for a request of one group.
+     * Called, before the final outcome, for each group that replies to a multi-group request. Not called for a
+     * request sent directly to one group.
      *
-     * @param groupId the group
-     * @param index   position that its answer saw or made
+     * @param groupId the group that replied
+     * @param index the log index of the read or write in that group
      */
     default void onPart(int groupId, long index) {}
 
     /**
-     * The request was refused, or has no outcome that could be learnt in time.
+     * Called when the request fails or times out.
      *
-     * @param code why
-     * @param text for people
+     * @param code the error code
+     * @param text human-readable description
      */
     void onError(ErrorCode code, String text);
 
     /**
-     * Returns whether its owner asks again by a newer shard table when it hears NOT_OWNER: then a request whose points have
-     * another owner is not sent on, because what was asked of the group that it was for does not suit another one.
+     * Returns whether this handler retries {@code NOT_OWNER} errors itself. If so, the session reports the error
+     * instead of rerouting the request, whose contents are specific to its original group.
      */
     default boolean asksAgain() {
         return false;
     }
 
     /**
-     * Returns whether the caller has lost interest: a request that was not sent yet is not sent then, and one that only reads
-     * gives its place back at once. A write that was sent keeps its place until its outcome is known.
-     *
-     * @return false unless it was cancelled
+     * Returns whether the caller has cancelled the request. Cancelled reads and unsent writes are discarded. A write
+     * that has been sent holds its slot until its outcome is known.
      */
     default boolean isCancelled() {
         return false;
     }
 
-    /** The request was given up because {@link #isCancelled}; it has no other outcome. */
+    /** Called instead of any other outcome when a {@linkplain #isCancelled cancelled} request is discarded. */
     default void onCancelled() {}
 }

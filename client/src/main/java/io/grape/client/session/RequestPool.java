@@ -6,13 +6,18 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The free slots: their number bounds what is in flight, and an empty pool is the back-pressure that callers feel. */
+/**
+ * A fixed pool of request slots. It bounds the number of in-flight requests and applies backpressure when exhausted.
+ */
 final class RequestPool {
     private final RequestSlot[] slots;
     private final ManyToManyConcurrentArrayQueue<RequestSlot> free;
     private final Semaphore permits;
 
-    /** The polling thread's: it looks at these every millisecond, and a thousand slots that are free would have left the caches by then. */
+    /**
+     * Indexes of the in-flight slots, so that the scan every millisecond avoids cache misses on free slots. Used only
+     * by the polling thread.
+     */
     private final BitSet inFlight;
 
     RequestPool(int size) {
@@ -27,11 +32,11 @@ final class RequestPool {
     }
 
     /**
-     * Takes a free slot; any thread.
+     * Acquires a free slot. Thread-safe.
      *
-     * @param timeoutNs longest wait, 0 for none
-     * @return a slot, or null if there is none in time
-     * @throws InterruptedException if the waiting thread is interrupted
+     * @param timeoutNs maximum time to wait, or 0 to return immediately
+     * @return a slot, or null on timeout
+     * @throws InterruptedException if interrupted while waiting
      */
     @Nullable
     RequestSlot acquire(long timeoutNs) throws InterruptedException {
@@ -47,7 +52,7 @@ final class RequestPool {
         return slot;
     }
 
-    /** Gives a slot back; any thread. */
+    /** Returns a slot to the pool. Thread-safe. */
     void release(RequestSlot slot) {
         slot.handler = null;
         slot.attachment = null;
@@ -57,13 +62,13 @@ final class RequestPool {
         permits.release();
     }
 
-    /** Notes that the polling thread has taken a slot over from its caller. That thread. */
+    /** Marks a submitted slot as in flight. Called on the polling thread. */
     void began(RequestSlot slot) {
         slot.inFlight = true;
         inFlight.set(slot.index);
     }
 
-    /** Notes that a slot has its outcome. The polling thread; any for a slot that it never took over. */
+    /** Clears a slot's in-flight mark. Must be called on the polling thread unless the slot was never marked. */
     void ended(RequestSlot slot) {
         if (slot.inFlight) {
             slot.inFlight = false;
@@ -71,13 +76,16 @@ final class RequestPool {
         }
     }
 
-    /** Returns the first of the slots that have {@linkplain #began begun} and not ended, or null. The polling thread. */
+    /** Returns the first in-flight slot, or null. Called on the polling thread. */
     @Nullable
     RequestSlot firstInFlight() {
         return inFlightFrom(0);
     }
 
-    /** Returns the one behind a slot, which may have ended since, or null. The polling thread. */
+    /**
+     * Returns the next in-flight slot, or null. The given slot may already have completed. Called on the polling
+     * thread.
+     */
     @Nullable
     RequestSlot nextInFlight(RequestSlot slot) {
         return inFlightFrom(slot.index + 1);

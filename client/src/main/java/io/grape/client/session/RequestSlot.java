@@ -6,25 +6,25 @@ import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One place for a request in flight: its bytes, and where it stands.
+ * The encoded bytes and retry state of one in-flight request.
  *
- * <p>Owned by the caller from {@link ClientCore#acquire} to {@link ClientCore#submit}, then by the polling thread until
- * the request has its outcome. The buffer is kept, so that a slot allocates only until it has grown.
+ * <p>The caller owns the slot from {@link ClientCore#acquire} until {@link ClientCore#submit}. The polling thread
+ * then owns it until the request completes. The buffer is reused, so a slot allocates only when it needs to grow.
  */
 public final class RequestSlot {
-    /** Target of what only the leader of the group answers: writes and linearizable reads. */
+    /** Targets the group's leader, as writes and linearizable reads require. */
     public static final int LEADER = -1;
 
-    /** Target of what any node may answer. */
+    /** Targets any replica of the group. */
     public static final int ANY_NODE = -2;
 
-    /** Where a request stands. */
+    /** The slot's lifecycle state. */
     enum State {
-        /** In the pool, or in a caller's hands. */
+        /** In the pool, or acquired but not yet accepted by the polling thread. */
         FREE,
-        /** To be sent as soon as there is a session for it. */
+        /** Waiting to be sent or resent. */
         READY,
-        /** Sent; no answer yet. */
+        /** Sent and awaiting a reply. */
         SENT
     }
 
@@ -37,10 +37,9 @@ public final class RequestSlot {
     int length;
     boolean isWrite;
     int target;
-    /** Group that the request is for. */
     int groupId;
 
-    /** Shards that a search of one group must answer for; 0 when its handler looks itself. */
+    /** Number of shards that the reply to a single-group search must cover, or 0 to skip the check. */
     int wholeShards;
 
     @Nullable
@@ -49,40 +48,40 @@ public final class RequestSlot {
     @Nullable
     ReplyHandler handler;
 
-    /** Sequence of a write, or 0 while it has none; one that its caller chose is there before it is sent first. */
+    /** The write's sequence number, or 0 if unassigned. Assigned on the first send unless the caller supplied it. */
     long sequence;
 
-    /** A write that was never sent. */
+    /** Whether this is a write that is still queued for its first attempt. */
     boolean isFresh;
 
     long deadlineNs;
     long sentNs;
-    /** READY: not before this; SENT: sent again after this. */
+    /** The earliest send time while READY, or the resend time while SENT. */
     long actionNs;
 
     int attempts;
-    /** How often it was sent on to another node without a pause between. */
+    /** Number of leader redirects followed. */
     int bounces;
-    /** How often in a row a write goes back to the group that refused it, because that one owns its points. */
+    /** Number of consecutive {@code NOT_OWNER} rejections from the group that the shard table lists as the owner. */
     int returns;
-    /** How often it was sent again because the node had no room. */
+    /** Number of delayed retries after transient errors such as {@code BACK_PRESSURE}. */
     int pauses;
 
-    /** The polling thread owns it. */
+    /** Whether the polling thread owns the slot. */
     boolean inFlight;
 
-    /** Its caller threw when it was asked whether it waits. */
+    /** Remains set if the handler's cancellation check throws. */
     private boolean isAskedNoMore;
 
-    /** A node said that another group owns its points: its group is looked up again before it is sent. */
+    /** Whether the owning group must be looked up again before the next attempt, following {@code NOT_OWNER}. */
     boolean isMisrouted;
 
-    /** An attempt was made whose outcome is unknown. */
+    /** Whether the outcome of an earlier attempt is unknown. */
     boolean isUncertain;
 
     @Nullable
     NodeSession session;
-    /** Session of the last attempt; errors of earlier ones are not heard. */
+    /** Session id of the latest attempt. Rejections from other sessions are ignored. */
     long attemptSessionId;
 
     ErrorCode lastCode = ErrorCode.OK;
@@ -92,27 +91,27 @@ public final class RequestSlot {
         this.index = index;
     }
 
-    /** Returns which slot of its client this is, 0 to one less than the requests in flight. */
+    /** Returns the slot's zero-based index in its pool. */
     public int index() {
         return index;
     }
 
-    /** Returns where the request is to be encoded, from offset 0, message header first. */
+    /** Returns the buffer in which to encode the request, with its message header at offset 0. */
     public MutableDirectBuffer buffer() {
         return buffer;
     }
 
-    /** Keeps something until the request has its outcome, for {@link Redivider}; before it is submitted. */
+    /** Attaches context for the {@link Redivider}. Call this before submitting the slot. */
     public void attach(Object value) {
         attachment = value;
     }
 
-    /** Lets the answer to a search count only if it is for so many shards; before it is submitted. */
+    /** Requires the search reply to cover exactly {@code count} shards. Call this before submitting the slot. */
     public void requireShards(int count) {
         wholeShards = count;
     }
 
-    /** Returns the handler; there is one while a request is in flight. */
+    /** Returns the handler of the request, which must be in flight. */
     ReplyHandler requireHandler() {
         ReplyHandler current = handler;
         if (current == null) {
@@ -121,7 +120,10 @@ public final class RequestSlot {
         return current;
     }
 
-    /** Returns whether nobody waits for the outcome. A caller that throws is asked once: each time everybody else would lose a turn. */
+    /**
+     * Returns whether the request is cancelled. A handler that throws is not checked again, because each exception
+     * aborts the duty cycle for all requests.
+     */
     boolean isCancelled() {
         if (isAskedNoMore) {
             return false;
@@ -133,8 +135,8 @@ public final class RequestSlot {
     }
 
     /**
-     * Returns whether a request that a node refused, because it does not lead the group, is for the leader from here on. One that any node
-     * may answer is: that node has no replica of the group, and the leader has.
+     * Retargets the request at the leader after a not-leader rejection, and returns false if it is addressed to a
+     * specific node. For {@link #ANY_NODE}, the rejection means that the node has no replica of the group.
      */
     boolean followsLeader() {
         if (target == ANY_NODE) {
@@ -143,12 +145,12 @@ public final class RequestSlot {
         return target == LEADER;
     }
 
-    /** As the other, for a request of the group that knows the collections. */
+    /** Initializes the slot for a new request to the metadata group. */
     void begin(int requestLength, boolean write, int targetNode, ReplyHandler replyHandler, long requestDeadlineNs) {
         begin(requestLength, write, targetNode, Leaders.METADATA, replyHandler, requestDeadlineNs);
     }
 
-    /** Makes it a request that was never sent. */
+    /** Initializes the slot for a new request, resetting its retry state. */
     void begin(
             int requestLength,
             boolean write,

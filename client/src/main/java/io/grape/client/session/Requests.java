@@ -10,11 +10,11 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every request in flight, until it has its one outcome.
+ * Sends, retries and completes in-flight requests. Runs on the polling thread.
  *
- * <p>A write is given a sequence when it is first sent and keeps it: whatever happens to sessions and leaders, it is
- * sent again under the same sequence until a node says that it is committed, a node refuses it, or its deadline passes.
- * Nothing else completes it. Writes are sent, and sent again, in the order of their sequences. Polling thread.
+ * <p>A write is assigned a sequence number when it is first sent. It keeps that number across reconnects and leader
+ * changes until it is committed, is rejected or times out, so that the cluster can deduplicate the attempts. Writes
+ * are sent and resent in sequence order.
  */
 final class Requests implements Sessions.Listener {
     private static final long PROBE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -26,7 +26,7 @@ final class Requests implements Sessions.Listener {
     private final Sessions sessions;
     private final CorrelationIds correlationIds;
     private final WriteWindow window;
-    /** Writes without a sequence, in the order of their submission. */
+    /** Writes awaiting their first attempt, in submission order. */
     private final ArrayDeque<RequestSlot> freshWrites = new ArrayDeque<>(WriteWindow.LENGTH);
 
     private int readyResends;
@@ -53,7 +53,7 @@ final class Requests implements Sessions.Listener {
         sessions.listener(this);
     }
 
-    /** Takes a request over from its caller. */
+    /** Starts tracking a submitted request. */
     @HotPath
     void start(RequestSlot slot, long startNs) {
         correlationIds.renew(slot);
@@ -75,10 +75,10 @@ final class Requests implements Sessions.Listener {
     }
 
     /**
-     * Sends what is ready: first writes that are sent again, then new writes, then reads.
+     * Sends the requests that are ready: retried writes first, then new writes, then reads.
      *
-     * @param cycleNs monotonic
-     * @return requests sent or finished
+     * @param cycleNs current monotonic time
+     * @return the number of requests sent or completed
      */
     @HotPath
     int sendReady(long cycleNs) {
@@ -110,9 +110,9 @@ final class Requests implements Sessions.Listener {
 
     private int sendFresh() {
         int work = 0;
-        // A group without a leader must not hold up the others: its writes go behind them, in their order.
+        // Requeue writes for leaderless groups in order, so that they do not block other groups.
         for (int left = freshWrites.size(); left > 0; left--) {
-            boolean isCancelled = freshWrites.getFirst().isCancelled(); // Where that throws, it is still there.
+            boolean isCancelled = freshWrites.getFirst().isCancelled(); // Stays queued if this throws.
             RequestSlot slot = freshWrites.removeFirst();
             if (isCancelled) {
                 work += cancel(slot);
@@ -131,7 +131,7 @@ final class Requests implements Sessions.Listener {
         }
         slot.isFresh = false;
         RequestFields.putLong(slot.buffer, RequestField.SEQUENCE, slot.sequence);
-        // Never again for this write in this group: a copy must keep what it said the first time.
+        // Set once per group: every retry must carry the same known index as the first attempt.
         RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, known.index(slot.groupId));
         readyResends++;
         return trySend(slot);
@@ -147,7 +147,7 @@ final class Requests implements Sessions.Listener {
         return work;
     }
 
-    /** Forgets a request that nobody waits for: it was not sent, or it changes nothing and its answer will be dropped. */
+    /** Discards a cancelled read or unsent write. Any later reply is ignored. */
     private int cancel(RequestSlot slot) {
         ReplyHandler handler = slot.requireHandler();
         finish(slot);
@@ -167,7 +167,7 @@ final class Requests implements Sessions.Listener {
         };
     }
 
-    /** Returns 1 if the slot was sent or finished, 0 if it must wait. */
+    /** Returns 1 if the request was sent or completed, or 0 if it must wait. */
     private int trySend(RequestSlot slot) {
         if (slot.isMisrouted && !reroute(slot)) {
             return 1;
@@ -214,9 +214,9 @@ final class Requests implements Sessions.Listener {
             return false;
         }
         if (slot.isWrite && group != slot.groupId) {
-            RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, known.index(group)); // Another log, where no copy was carried out.
+            RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, known.index(group)); // Safe: no attempt was applied in the new group.
         }
-        correlationIds.renew(slot); // A second refusal by the group before says nothing of this one.
+        correlationIds.renew(slot); // Ignore late rejections from the previous group.
         slot.groupId = group;
         slot.isMisrouted = false;
         return true;
@@ -234,7 +234,7 @@ final class Requests implements Sessions.Listener {
         }
     }
 
-    /** Takes a slot in READY out of the counts of what waits to be sent. */
+    /** Updates the ready counts for a slot that is leaving the READY state. */
     private void uncount(RequestSlot slot) {
         if (!slot.isWrite) {
             readyReads--;
@@ -256,20 +256,20 @@ final class Requests implements Sessions.Listener {
         }
     }
 
-    /** Notes an index of a group's log that a node says is committed. */
+    /** Records a log index that a node reported as committed. */
     @HotPath
     void onKnownIndex(int groupId, long index) {
         known.raise(groupId, index);
     }
 
-    /** Returns the request that waits for an answer, or null if it has its outcome already. */
+    /** Returns the in-flight request with this correlation id, or null if there is none. */
     private @Nullable RequestSlot find(long correlationId) {
         int index = CorrelationIds.slot(correlationId);
         RequestSlot slot = index < pool.size() ? pool.at(index) : null;
         return slot != null && slot.inFlight && slot.correlationId == correlationId ? slot : null;
     }
 
-    /** A node answered: this is the only way by which a request succeeds. */
+    /** Handles a successful reply. This is the only path by which a request succeeds. */
     void onReply(long correlationId, int templateId, DirectBuffer buffer, int offset, int length) {
         RequestSlot slot = find(correlationId);
         if (slot == null) {
@@ -285,7 +285,7 @@ final class Requests implements Sessions.Listener {
         handler.onReply(templateId, buffer, offset, length);
     }
 
-    /** A node refused. */
+    /** Handles an error reply according to {@link RetryPolicy}. */
     void onRefusal(Refusal refusal, long cycleNs) {
         nowNs = cycleNs;
         RequestSlot slot = find(refusal.correlationId());
@@ -321,7 +321,8 @@ final class Requests implements Sessions.Listener {
                 sessions.leave(session, nowNs, "node is stopping");
             }
             case REROUTE -> {
-                // Nothing of it was done: a node says so only if no earlier copy can be, or the log has decided it.
+                // Rerouting is safe: a node sends NOT_OWNER only if no earlier attempt can be in its log, or if the
+                // rejection itself was decided through the log.
                 slot.isMisrouted = true;
                 resend(slot, nowNs + REROUTE_NS, false);
                 sessions.askRoutes(session);
@@ -358,7 +359,7 @@ final class Requests implements Sessions.Listener {
         }
     }
 
-    /** Looks at deadlines and at attempts without an answer; every millisecond or so. */
+    /** Checks deadlines, cancellations and attempt timeouts. Called about once per millisecond. */
     void tick(long cycleNs) {
         nowNs = cycleNs;
         for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
@@ -384,7 +385,7 @@ final class Requests implements Sessions.Listener {
                     session.state() == NodeSession.State.BACKING_OFF || session.state() == NodeSession.State.CLOSED;
             if (isLost || nowNs - slot.actionNs >= 0) {
                 if (session.isSilent(nowNs)) {
-                    sessions.reconnect(session, nowNs, "no answer");
+                    sessions.reconnect(session, nowNs, "attempt timed out");
                 }
                 resend(slot, nowNs, true);
             }
@@ -416,7 +417,7 @@ final class Requests implements Sessions.Listener {
         release(slot);
     }
 
-    /** Gives the slot back before its handler is called, so that the handler may begin the next request. */
+    /** Returns a slot to the pool. Called before its handler, so that the handler can submit another request. */
     void release(RequestSlot slot) {
         pool.ended(slot);
         slot.correlationId = 0;
@@ -424,7 +425,7 @@ final class Requests implements Sessions.Listener {
         pool.release(slot);
     }
 
-    /** Ends everything in flight. */
+    /** Fails all in-flight requests, even if some handlers throw. */
     void failAll(ErrorCode code, String text) {
         EvenIfOneThrows.forEach(pool.size(), i -> {
             RequestSlot slot = pool.at(i);
@@ -434,50 +435,49 @@ final class Requests implements Sessions.Listener {
         });
     }
 
-    /** Returns how often a request was sent again; any thread. */
+    /** Returns the total number of resends. Thread-safe. */
     long resends() {
         return resends.get();
     }
 
-    /** Returns how many replies came for requests that had their outcome, or from attempts given up; any thread. */
+    /** Returns the number of replies to completed requests or superseded attempts. Thread-safe. */
     long strayReplies() {
         return strayReplies.get();
     }
 
     private static String tooLongMessage(RequestSlot slot, int limit) {
-        return "The request takes " + slot.length + " bytes and the node accepts " + limit + "; make it smaller.";
+        return "request is " + slot.length + " bytes long, but the maximum is " + limit + "; split it into smaller requests";
     }
 
     private static String timeoutMessage(RequestSlot slot) {
         StringBuilder text = new StringBuilder(160);
         boolean isOpenEnded = slot.isUncertain || slot.state == RequestSlot.State.SENT;
-        text.append(slot.target >= 0 ? "No answer from node " + slot.target : "No answer")
+        text.append(slot.target >= 0 ? "no response from node " + slot.target : "no response")
                 .append(" within the deadline");
         text.append(" after ").append(slot.attempts).append(" attempts");
         if (slot.isWrite) {
-            text.append(isOpenEnded ? "; the outcome is unknown" : "; nothing was done");
+            text.append(isOpenEnded ? "; the outcome is unknown" : "; the write was not applied");
         }
         if (slot.lastCode != ErrorCode.OK) {
-            text.append("; the last refusal was ")
+            text.append("; the last rejection was ")
                     .append(slot.lastCode)
                     .append(": ")
                     .append(slot.lastText);
         }
-        return text.append('.').toString();
+        return text.toString();
     }
 
     private static String refusalMessage(Refusal refusal, boolean isEarlierAttemptOpen) {
         return isEarlierAttemptOpen
-                ? refusal.text() + " An earlier attempt was not answered: its outcome is unknown."
+                ? refusal.text() + "; an earlier attempt received no response, so its outcome is unknown"
                 : refusal.text();
     }
 
     private static String notMemberMessage(RequestSlot slot) {
-        return "Node " + slot.target + " is not a member that this client may talk to.";
+        return "node " + slot.target + " is not a member of the cluster, or the client is pinned to another node";
     }
 
     private static String sequenceMessage(WriteWindow window) {
-        return "A sequence must be above every earlier one, " + window.lastSequence() + ", and at most "
-                + WriteWindow.LENGTH + " above what is acknowledged, " + window.toldThrough() + "; nothing was sent.";
+        return "sequence must be greater than the last sequence (" + window.lastSequence() + ") and at most " + WriteWindow.LENGTH + " above the acknowledged sequence (" + window.toldThrough() + "); nothing was sent";
     }
 }

@@ -3,32 +3,35 @@ package io.grape.client.session;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.concurrent.TimeUnit;
 
-/** What the client does about a node's error before any caller hears of it. Pure. */
+/** Decides whether, where and when the client retries a rejected request. Stateless. */
 final class RetryPolicy {
     private static final int MAX_PAUSE_DOUBLINGS = 3;
     private static final int MAX_MOVED_WRITE_DOUBLINGS = 5;
     private static final long FIRST_MOVE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_BOUNCE_NS = TimeUnit.MILLISECONDS.toNanos(64);
 
-    /** What to do with the request. */
+    /** The client's response to a rejection. */
     enum Action {
-        /** Tell the caller. */
+        /** Report the error to the caller. */
         FAIL,
-        /** Send it again to the same node after the time that the node gave. */
+        /** Resend to the same node after a backoff. */
         RETRY_LATER,
-        /** The node does not lead: send it to the one that does. */
+        /** Resend to the group's leader. */
         FOLLOW_LEADER,
-        /** The node cannot serve: look for another, with the same sequence. */
+        /** Suspend the session and resend to another node with the same sequence number. */
         LEAVE_NODE,
-        /** The shard has another owner: ask for the table and send to the group that it names. */
+        /** Refresh the shard table and resend to the shard's new owner. */
         REROUTE,
-        /** The node does not know the session: open it anew and send again. */
+        /** Open a new session with the node and resend. */
         RECONNECT
     }
 
     private RetryPolicy() {}
 
-    /** Two nodes that each name the other as leader must not be asked in a tight loop: how long to wait after a bounce. */
+    /**
+     * Returns the delay before following a redirect. It grows exponentially, to avoid a tight loop between nodes that
+     * redirect to each other.
+     */
     static long bounceNs(int bounces) {
         return bounces == 0
                 ? 0
@@ -36,12 +39,13 @@ final class RetryPolicy {
     }
 
     /**
-     * How long to wait before a request is sent to the same node again. One that has no room hears of it less and less often: to send
-     * it again costs what would make the room.
+     * Returns the delay before resending a request to the same node.
      *
-     * A shard that moves is there again within milliseconds, and what was refused then was looked up and nothing more: it is sent again soon.
+     * <p>For {@code BACK_PRESSURE}, the delay grows exponentially from the node's hint, because retries add to the
+     * overload. For {@code MIGRATING}, it starts small and never exceeds the hint, because a cutover takes only
+     * milliseconds and the rejection is cheap.
      *
-     * @param pauses how often it was sent again for that before
+     * @param pauses number of earlier backoffs for this request
      */
     static long pauseNs(Refusal refusal, int pauses, boolean isWrite) {
         long askedNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, refusal.retryAfterMs()));
@@ -64,10 +68,11 @@ final class RetryPolicy {
     }
 
     /**
-     * Returns whether a refusal depends on the request alone, or is remembered, so that an earlier attempt of it was refused likewise.
+     * Returns whether every earlier attempt must have been rejected with the same code, because the rejection depends
+     * only on the request or is recorded for deduplication.
      *
-     * @param code of the refusal
-     * @return false if an earlier attempt may have been applied although this one was refused
+     * @param code the rejection's error code
+     * @return false if an earlier attempt may have been applied
      */
     static boolean isDeterministic(ErrorCode code) {
         return switch (code) {
@@ -83,7 +88,7 @@ final class RetryPolicy {
                     BATCH_TOO_LARGE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;
-            // Decided by the state, which remembers its answer: an earlier attempt that was applied got the same one.
+            // The state machine records this outcome, so every attempt receives the same one.
             case VERSION_MISMATCH -> true;
             default -> false;
         };

@@ -3,15 +3,15 @@ package io.grape.client.session;
 import java.util.List;
 
 /**
- * What the client's machine needs to know.
+ * Settings for the session layer.
  *
- * @param endpoints        "host:port" of the nodes to begin with
- * @param clientId         identity for exactly-once writes
- * @param firstSequence    sequence of the first write
- * @param attemptTimeoutNs how long one attempt waits for its answer before it is sent again
- * @param maxInFlight      requests without an answer
- * @param pinned           stay with the first endpoint and follow no leader
- * @param credentials      opaque bytes
+ * @param endpoints seed nodes as {@code host:port}
+ * @param clientId identity used to deduplicate writes
+ * @param firstSequence sequence number of the first write
+ * @param attemptTimeoutNs initial time to wait for a reply before resending
+ * @param maxInFlight number of request slots
+ * @param pinned whether to use only the first endpoint and ignore leader redirects
+ * @param credentials opaque bytes for the node's authenticator
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record SessionConfig(
@@ -23,21 +23,21 @@ public record SessionConfig(
         boolean pinned,
         byte[] credentials) {
 
-    /** Refuses what the caller's own check should have refused. */
+    /** Checks preconditions. User input should already have been validated by {@code ClientConfig}. */
     public SessionConfig {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("no endpoints");
+            throw new IllegalArgumentException("at least one endpoint is required");
         }
         if (maxInFlight < 1 || maxInFlight > WriteWindow.LENGTH) {
-            throw new IllegalArgumentException("maxInFlight " + maxInFlight);
+            throw new IllegalArgumentException("maxInFlight must be between 1 and " + WriteWindow.LENGTH + ", but was " + maxInFlight);
         }
         if (attemptTimeoutNs < 1 || firstSequence < 1) {
-            throw new IllegalArgumentException("attemptTimeoutNs and firstSequence must be above 0");
+            throw new IllegalArgumentException("attemptTimeoutNs and firstSequence must be positive, but were " + attemptTimeoutNs + " and " + firstSequence);
         }
     }
 
-    /** Returns whether the first endpoint was chosen for itself: it is the only one, or reached through shared memory. */
+    /** Returns whether reads should prefer the first endpoint, because it is the only one or uses shared memory. */
     boolean hasOwnNode() {
         return endpoints.size() == 1 || endpoints.getFirst().equals(ClientNetwork.IPC_ENDPOINT);
     }

@@ -9,9 +9,12 @@ import io.grape.codecs.sbe.SessionKeepAliveEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Encodes the messages of a session into one scratch buffer; polling thread only. */
+/**
+ * Encodes session control messages into a shared scratch buffer. Each method returns the encoded length. Used only by
+ * the polling thread.
+ */
 final class SessionMessages {
-    /** Correlation id of the status requests by which a session shows that it lives; no caller's request has it. */
+    /** The correlation id reserved for pings and route queries. Application requests never use it. */
     static final long PING_CORRELATION_ID = -2;
 
     private static final int INITIAL_LENGTH = 512;
@@ -55,7 +58,7 @@ final class SessionMessages {
         return status.limit();
     }
 
-    /** Asks who leads which group, and for the shard table if it is newer. */
+    /** Encodes a query for the group leaders, and for the shard table if it is newer than the given epoch. */
     int routes(long sessionId, long heldEpoch) {
         routes.wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)

@@ -13,25 +13,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sessions with the nodes of the cluster, and who of them leads.
+ * Maintains the sessions with the cluster's nodes and selects one for each request. Used only by the polling thread.
  *
- * <p>A session is kept with every member, so that a new leader is reached without connecting first, and so that the
- * others can be asked who leads when one falls silent. Polling thread.
+ * <p>The client keeps a session with every member. After a leader fails, it can therefore discover and reach the new
+ * leader without connecting first.
  */
 final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** More than a cluster has nodes: whoever leads a group must be reached. */
+    /** Must exceed the cluster size, because any node may lead a group. */
     private static final int MAX_SESSIONS = 128;
 
     private static final long NO_TABLE = -1;
 
-    /** Hears what changes where requests can be sent. */
+    /** Receives events that affect request routing. */
     interface Listener {
-        /** A session was opened, perhaps anew: what was sent on it before may be lost. */
+        /** Called when a session opens or reopens. Requests previously sent on it may have been lost. */
         void onSessionOpened(NodeSession session);
 
-        /** Another node is believed to lead a group, or none. */
+        /** Called when a group's leader changes or becomes unknown. */
         void onLeaderChanged(int groupId);
     }
 
@@ -108,13 +108,13 @@ final class Sessions {
     }
 
     private void forgetLeader(NodeSession session) {
-        // Nobody to send to is nothing to tell: what was sent to this node is sent again when there is a new word.
+        // The listener is not notified yet: pending requests are resent once a new leader is known.
         if (session.nodeId() != LeaderTracker.UNKNOWN && leaders.forget(session.nodeId())) {
-            LOG.debug("leader nodeId={} is lost", session.nodeId());
+            LOG.debug("Leader unreachable: nodeId={}", session.nodeId());
         }
     }
 
-    /** Asks every node who leads, at most every 50 ms. */
+    /** Pings all nodes to discover the current leaders, at most once every 50 ms. */
     void probe(long nowNs) {
         if (nowNs - nextProbeNs >= 0) {
             nextProbeNs = nowNs + PROBE_INTERVAL_NS;
@@ -124,14 +124,14 @@ final class Sessions {
         }
     }
 
-    /** Opens a session anew because the node no longer knows it, or its link is lost. */
+    /** Reopens a session that the node no longer recognizes or whose link was lost. */
     void reconnect(NodeSession session, long nowNs, String reason) {
         if (session.isOpen()) {
             session.connect(nowNs, correlationIds.next(0), reason);
         }
     }
 
-    /** Leaves a node that cannot serve for a while. */
+    /** Backs off from a temporarily unavailable node and clears it from the leader cache. */
     void leave(NodeSession session, long nowNs, String reason) {
         session.backOff(nowNs, reason);
         forgetLeader(session);
@@ -158,11 +158,11 @@ final class Sessions {
                     onLeaderWord(groupId, leaderNodeId, leaderTerm);
                 }
             }
-            default -> LOG.debug("a session event of an unknown kind was ignored");
+            default -> LOG.debug("Ignoring session event with unknown status");
         }
     }
 
-    /** A node of an older version knows one group. */
+    /** Older nodes have only one group and omit its id. */
     private static int groupOf(SessionEventDecoder event) {
         int groupId = event.groupId();
         return groupId == SessionEventDecoder.groupIdNullValue() ? Leaders.METADATA : groupId;
@@ -176,7 +176,7 @@ final class Sessions {
         int nodeId = event.nodeId();
         NodeSession same = byNode(nodeId);
         if (same != null && !same.equals(session)) {
-            // Two endpoints of one node: what was opened first stays.
+            // Two endpoints refer to the same node. Keep the session that opened first.
             NodeSession second = same.isOpen() ? session : same;
             second.close();
             sessions.remove(second);
@@ -209,8 +209,8 @@ final class Sessions {
         ErrorCode code = event.code();
         takeMembers(event, nowNs);
         String text = event.text();
-        LOG.warn("node {} refused a session code={}: {}", session.endpoint(), code, text);
-        leave(session, nowNs, "refused");
+        LOG.warn("Session rejected: endpoint={} code={} reason={}", session.endpoint(), code, text);
+        leave(session, nowNs, "rejected");
         if (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.UNSUPPORTED_VERSION) {
             view.firstSession.completeExceptionally(new GrapeException(code, text));
         }
@@ -232,7 +232,7 @@ final class Sessions {
         }
     }
 
-    /** Connects to members without a session, also to one that has another endpoint by now than the one where it does not answer. */
+    /** Connects to members that have no session, and to unreachable members whose endpoint has changed. */
     private void openMissing(long nowNs) {
         if (config.pinned() || members.isEmpty()) {
             return;
@@ -240,7 +240,7 @@ final class Sessions {
         closeGone();
         members.forEachInt((nodeId, endpoint) -> {
             NodeSession held = byNode(nodeId);
-            // Shared memory is worth waiting for.
+            // Wait for an IPC session to recover instead of falling back to UDP.
             boolean isReached =
                     held != null && (held.isOpen() || held.endpoint().equals(ClientNetwork.IPC_ENDPOINT));
             if (!isReached && byEndpoint(endpoint) == null && sessions.size() < MAX_SESSIONS) {
@@ -249,7 +249,7 @@ final class Sessions {
         });
     }
 
-    /** Gives up endpoints that do not answer and are no member's any more, or those who come would find no place. */
+    /** Closes disconnected sessions whose endpoint is neither a member nor a seed, to free capacity for new members. */
     private void closeGone() {
         for (int i = sessions.size() - 1; i >= 0; i--) {
             NodeSession session = sessions.get(i);
@@ -271,7 +271,7 @@ final class Sessions {
         }
     }
 
-    /** Notes a sign of life of every session with this id; ids of different nodes may coincide, which does no harm. */
+    /** Records activity on every session with this id. Ids from different nodes can collide, which is harmless here. */
     void onHeard(long sessionId, long nowNs) {
         for (int i = 0; i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
@@ -281,14 +281,14 @@ final class Sessions {
         }
     }
 
-    /** A node said who leads a group. */
+    /** Handles a node's report of a group's leader. */
     void onLeaderWord(int groupId, int leaderNodeId, long term) {
         if (leaders.of(groupId).onWord(leaderNodeId, term)) {
             tellLeaderChanged(groupId);
         }
     }
 
-    /** A node said that it does not lead a group, and perhaps who does. */
+    /** Handles a not-leader rejection, which may include a leader hint. */
     void onNotLeader(NodeSession source, int groupId, int leaderNodeId) {
         if (leaders.of(groupId).onRefusal(source.nodeId(), leaderNodeId)) {
             tellLeaderChanged(groupId);
@@ -297,34 +297,34 @@ final class Sessions {
 
     private void tellLeaderChanged(int groupId) {
         LOG.debug(
-                "group {} is now led by nodeId={}", groupId, leaders.of(groupId).nodeId());
+                "Leader changed: group={} nodeId={}", groupId, leaders.of(groupId).nodeId());
         if (listener != null) {
             listener.onLeaderChanged(groupId);
         }
     }
 
-    /** Takes a newer shard table over. */
+    /** Installs a shard table if it is newer than the current one. */
     void onTable(ShardTable table) {
         view.install(table);
     }
 
-    /** Returns the newest shard table, or null. */
+    /** Returns the latest known shard table, or null. */
     @Nullable
     ShardTable table() {
         return view.table();
     }
 
-    /** A node said that the table by which a request was routed is old. */
+    /** Requests a newer shard table from a node that rejected a request as misrouted. */
     void askRoutes(NodeSession session) {
         session.askRoutes();
     }
 
-    /** Asks every node for a newer table: one alone may be behind. */
+    /** Requests a newer shard table from all nodes, because any single node may be lagging. */
     void askAllRoutes() {
         sessions.forEach(NodeSession::askRoutes);
     }
 
-    /** Returns the open session with the leader of a group, or null; when pinned, with the one node. */
+    /** Returns the open session with the group's leader, or with the pinned node, or null if there is none. */
     @Nullable
     NodeSession leader(int groupId) {
         if (config.pinned()) {
@@ -335,8 +335,10 @@ final class Sessions {
     }
 
     /**
-     * Returns the open session for a read that any replica of a group may answer, or null. A client that has a node of its own stays with it, as far
-     * as that holds the group. Others ask leaders, because those are spread over the nodes, but need none (docs/adr/0098).
+     * Returns an open session for a read that any replica can serve, or null.
+     *
+     * <p>The client's preferred node is used if it hosts the group. Otherwise the leader is used, which balances the
+     * load because leaders are spread across the nodes. Without a leader, any replica is used.
      */
     @Nullable
     NodeSession replica(int groupId) {
@@ -358,7 +360,7 @@ final class Sessions {
         return chosen == null ? first : chosen;
     }
 
-    /** Returns the first open session: always the same one while it lasts. */
+    /** Returns the first open session in creation order, or null. */
     @Nullable
     NodeSession any() {
         for (int i = 0; i < sessions.size(); i++) {
@@ -376,7 +378,7 @@ final class Sessions {
         return session != null && session.isOpen() ? session : null;
     }
 
-    /** Returns whether the node can be reached at all: it is a member, or one that answered. */
+    /** Returns whether requests may target the node, because it has had a session or may be a cluster member. */
     boolean isKnown(int nodeId) {
         return byNode(nodeId) != null || (!config.pinned() && (members.isEmpty() || members.containsKey(nodeId)));
     }

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The static methods are thread-safe. Rerouting runs on the polling thread.
  */
 public final class SlotRoute {
-    /** The request's points belong to several groups now: it cannot be sent as it is. */
+    /** Returned instead of a group id when a request must be split before it can be sent. */
     public static final int SEVERAL = -1;
 
 
-    /** After so many refusals by the group that owns the points by the newest table, that table is not what is old. */
+    /** After this many rejections from the listed owner, the cause is assumed not to be a stale shard table. */
     private static final int MOST_RETURNS = 20;
 
     private static final int SHARD_COUNT_OFFSET =
@@ -38,18 +38,24 @@ public final class SlotRoute {
         redivider = by;
     }
 
-    /** Nothing of a request was done: it is sent again in parts, or by its owner. */
+    /**
+     * Splits and resubmits a request that has had no effect, or fails it with {@code NOT_OWNER} if its submitter must
+     * retry it.
+     */
     void divide(RequestSlot slot, Requests requests, long nowNs) {
         Runnable parts = parts(slot, nowNs);
         if (parts == null) {
-            requests.fail(slot, ErrorCode.NOT_OWNER, "The request's shards have migrated. Retry the request.");
+            requests.fail(slot, ErrorCode.NOT_OWNER, "the request's shards have migrated; retry the request");
         } else {
             requests.finish(slot);
             parts.run();
         }
     }
 
-    /** Returns what sends the request of a slot in parts, to be run once the slot is free; null if its owner asks again. */
+    /**
+     * Returns a task that splits the request, to be run after the slot is released, or null if the submitter must
+     * retry it.
+     */
     private @Nullable Runnable parts(RequestSlot slot, long nowNs) {
         ReplyHandler handler = slot.requireHandler();
         Object attachment = slot.attachment;
@@ -64,7 +70,7 @@ public final class SlotRoute {
         return () -> by.divide(new UnsafeBuffer(bytes), target, attachment, handler, timeoutNs);
     }
 
-    /** Returns whether a reply answers for as many shards as the slot requires. */
+    /** Returns whether a reply covers the number of shards that the slot requires. */
     @HotPath
     static boolean isWhole(RequestSlot slot, int templateId, DirectBuffer reply, int offset) {
         return slot.wholeShards == 0
@@ -73,8 +79,8 @@ public final class SlotRoute {
     }
 
     /**
-     * Returns the group that owns the slot's points by a table; a request without points stays with its group, and one whose
-     * owner asks again is for no other.
+     * Returns the group to resend a request to, or {@link #SEVERAL} if it must be split or its handler does the
+     * rerouting. A request without points keeps its group.
      */
     int groupOf(RequestSlot slot, @Nullable ShardTable table) {
         ReplyHandler handler = slot.handler;
@@ -98,9 +104,11 @@ public final class SlotRoute {
     }
 
     /**
-     * A group that did not own a point of a write remembers so, and refuses the same sequence also when it owns the point again. Then the
-     * write is one that was not done, and needs a new sequence, as one that is sent in parts. If its caller chose the sequence, only the
-     * caller can choose another, and hears NOT_OWNER.
+     * Returns the owner, or {@link #SEVERAL} if it has permanently rejected the write's sequence number.
+     *
+     * <p>A group records a {@code NOT_OWNER} outcome for deduplication, and repeats it even after the shard migrates
+     * back. The write was not applied and needs a new sequence number, which resplitting assigns. If the caller chose
+     * the number, the write fails with {@code NOT_OWNER} instead.
      */
     private int unlessRefusedForGood(RequestSlot slot, int owner) {
         slot.returns = owner == slot.groupId ? slot.returns + 1 : 0;
@@ -108,8 +116,8 @@ public final class SlotRoute {
     }
 
     /**
-     * A position of one group's log says nothing of another's. None is needed: a group owns a shard only from the entry on
-     * that brought everything that its predecessor had.
+     * Clears a read's minimum position, which is meaningless in another group's log. This is safe because a group
+     * owns a shard only after it has applied all of the previous owner's data.
      */
     private static void forgetPosition(RequestSlot slot) {
         RequestFields.putLong(slot.buffer, RequestField.MIN_POSITION, 0);

@@ -4,13 +4,16 @@ import io.grape.codecs.Sequences;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives writes their sequences and knows through which one every write has its outcome.
+ * A sliding window that assigns sequence numbers to writes and tracks the highest number up to which all writes have
+ * completed.
  *
- * <p>Invariant: {@code acknowledgedThrough < next} and {@code next - 1 - toldThrough <= LENGTH}, because a node
- * remembers the outcomes of at most so many writes of a client. Polling thread; {@link #lastSequence} from any.
+ * <p>Invariant: {@code acknowledgedThrough < next} and {@code next - 1 - reportedThrough() <= LENGTH}, because a node
+ * retains at most {@code LENGTH} outcomes per client.
+ *
+ * <p>Used only by the polling thread, except for {@link #lastSequence} and {@link #tellThrough}.
  */
 final class WriteWindow {
-    /** Most sequences between the oldest write without an outcome and the newest. */
+    /** Maximum span of sequence numbers from the oldest pending write to the newest. */
     static final int LENGTH = Sequences.WINDOW;
 
     private static final int MASK = LENGTH - 1;
@@ -27,15 +30,15 @@ final class WriteWindow {
         lastSequence = acknowledgedThrough;
     }
 
-    /** Returns whether another sequence fits. */
+    /** Returns whether another sequence number can be assigned. */
     boolean isOpen() {
         return next - toldThrough() <= LENGTH;
     }
 
-    /** Gives a write the next sequence. */
+    /** Assigns the next sequence number to a write. */
     void assign(RequestSlot slot) {
         if (!isOpen()) {
-            throw new IllegalStateException("window is closed at " + next + " after " + acknowledgedThrough);
+            throw new IllegalStateException("write window is full: next=" + next + " acknowledgedThrough=" + acknowledgedThrough);
         }
         slot.sequence = next;
         unanswered[(int) (next & MASK)] = slot;
@@ -44,13 +47,13 @@ final class WriteWindow {
     }
 
     /**
-     * Takes a sequence that the caller chose; those that are left out between it and the one before are never used.
+     * Reserves a caller-assigned sequence number. Any numbers that it skips are never used.
      *
-     * @return false if it is not above every earlier one, or further above the told one than nodes remember
+     * @return false if the number is not greater than all earlier ones, or is beyond the deduplication window
      */
     boolean reserve(RequestSlot slot) {
         long sequence = slot.sequence;
-        // Where everything has its outcome, those that are left out need none.
+        // If no write is pending, the skipped numbers count as acknowledged.
         long acknowledged = acknowledgedThrough == next - 1 ? sequence - 1 : acknowledgedThrough;
         if (sequence < next || sequence - Math.min(acknowledged, toldLimit) > LENGTH) {
             return false;
@@ -62,7 +65,7 @@ final class WriteWindow {
         return true;
     }
 
-    /** Notes that a write has its outcome, whatever it was, and will never be sent again. */
+    /** Records that a write has succeeded or failed and will not be resent. */
     void answered(long sequence) {
         if (sequence <= acknowledgedThrough || sequence >= next) {
             throw new IllegalStateException("sequence " + sequence + " is not in the window");
@@ -73,7 +76,10 @@ final class WriteWindow {
         }
     }
 
-    /** Returns the write of a sequence above {@link #acknowledgedThrough} and below {@link #next}, if unanswered. */
+    /**
+     * Returns the pending write with this sequence number, or null. The number must be above
+     * {@link #acknowledgedThrough} and below {@link #next}.
+     */
     @Nullable
     RequestSlot at(long sequence) {
         return unanswered[(int) (sequence & MASK)];
@@ -87,12 +93,12 @@ final class WriteWindow {
         return acknowledgedThrough;
     }
 
-    /** Lets the nodes be told of no more than this sequence, until it is raised; any thread. */
+    /** Caps the acknowledged sequence number that is reported to nodes. Thread-safe. */
     void tellThrough(long sequence) {
         toldLimit = sequence;
     }
 
-    /** Returns through which sequence the nodes may forget the outcomes. */
+    /** Returns the sequence number up to which nodes may discard deduplication records. */
     long toldThrough() {
         return Math.min(acknowledgedThrough, toldLimit);
     }

@@ -1,10 +1,10 @@
 /**
- * The client's machine: sessions with nodes, who leads, and each request until it has its one outcome.
+ * The client's internal session layer: connections, leader discovery, retries and write sequencing.
  *
- * <p>{@link io.grape.client.session.ClientCore} is entered by callers on any thread and hands requests to one polling
- * thread, which owns everything else in here. It knows frames by their headers and by the fields that all requests
- * share; it never looks at vectors, and it reaches the network only through
- * {@link io.grape.client.session.ClientNetwork}, so that it also runs on a simulated one.
+ * <p>Start with {@link io.grape.client.session.ClientCore}, which accepts requests from any thread and passes them to
+ * a single polling thread. That thread owns the remaining state. This layer reads only message headers and common
+ * fields, never vectors. All I/O goes through {@link io.grape.client.session.ClientNetwork}, so it can also run on a
+ * simulated network.
  */
 @NullMarked
 package io.grape.client.session;

@@ -125,7 +125,7 @@ class GatherTest {
         ShardCover withoutOne = ShardCover.of(TABLE.withOwner(0, 2), 1);
         answer(gather, 0, template, found(1, withoutOne, new long[] {1}, new float[] {3}));
         answer(gather, 1, template, found(2, ShardCover.of(TABLE, 2), new long[] {2}, new float[] {4}));
-        assertThat(heard).hasSize(3).last().asString().startsWith("NOT_OWNER The replies covered 15 of 16 shards");
+        assertThat(heard).hasSize(3).last().asString().startsWith("NOT_OWNER replies covered 15 of 16 shards");
     }
 
     @Test
@@ -145,10 +145,10 @@ class GatherTest {
         int template = SearchReplyDecoder.TEMPLATE_ID;
         answer(gather, 0, template, found(1, ShardCover.of(newer, 1), new long[] {1}, new float[] {3}));
         answer(gather, 1, template, found(2, ShardCover.of(newer, 2), new long[] {2}, new float[] {4}));
-        assertThat(heard).last().asString().startsWith("NOT_OWNER Group 1 served different shards");
+        assertThat(heard).last().asString().startsWith("NOT_OWNER group 1 served different shards");
     }
 
-    /** Between the moment at which its new owner has the shard and that at which the old one lets go, both answer with the same points. */
+    /** After the destination takes ownership and before the source releases the shard, both return the same points. */
     @Test
     void aShardThatBothOfItsOwnersNameAsSealedIsMetOnce() {
         ShardTable newer = TABLE.withOwner(0, 2);
@@ -167,7 +167,7 @@ class GatherTest {
         int template = SearchReplyDecoder.TEMPLATE_ID;
         answer(gather, 0, template, found(1, ShardCover.of(TABLE, 1), new long[] {1}, new float[] {1}, 0));
         answer(gather, 1, template, found(2, ShardCover.of(newer, 2), new long[] {2}, new float[] {2}));
-        assertThat(heard).last().asString().startsWith("NOT_OWNER The replies covered 17 of 16 shards");
+        assertThat(heard).last().asString().startsWith("NOT_OWNER replies covered 17 of 16 shards");
     }
 
     @Test
@@ -182,13 +182,12 @@ class GatherTest {
     void aBatchThatOneGroupRefusesSaysHowManyCommittedTheirs() {
         WriteGather gather = new WriteGather(target, 3);
         answer(gather, 0, WriteReplyDecoder.TEMPLATE_ID, ReplyFrames.write(1, 1, 7, 2, false));
-        gather.part(1).onError(ErrorCode.VERSION_MISMATCH, "no.");
+        gather.part(1).onError(ErrorCode.VERSION_MISMATCH, "rejected");
         assertThat(heard).containsExactly("part 0:7");
         answer(gather, 2, WriteReplyDecoder.TEMPLATE_ID, ReplyFrames.write(1, 1, 8, 2, false));
         assertThat(heard)
                 .last()
-                .isEqualTo("VERSION_MISMATCH no. 2 of the 3 groups that the batch was divided over have committed "
-                        + "their part.");
+                .isEqualTo("VERSION_MISMATCH rejected; 2 of the 3 groups involved in the write committed their part");
     }
 
     @Test
@@ -197,7 +196,7 @@ class GatherTest {
                 new ReplyHandler() {
                     @Override
                     public void onPart(int groupId, long index) {
-                        throw new IllegalStateException("a callback that throws");
+                        throw new IllegalStateException("callback failure");
                     }
 
                     @Override
@@ -215,7 +214,7 @@ class GatherTest {
             int answered = part;
             byte[] written = ReplyFrames.write(1, 1, 7, 2, false);
             assertThatThrownBy(() -> answer(gather, answered, WriteReplyDecoder.TEMPLATE_ID, written))
-                    .hasMessage("a callback that throws");
+                    .hasMessage("callback failure");
         }
         assertThat(heard).containsExactly("written");
     }
@@ -227,7 +226,7 @@ class GatherTest {
         byte[] whole = found(1, ShardCover.of(TABLE, 1), new long[] {1}, new float[] {1});
         answer(gather, 0, template, Arrays.copyOf(whole, whole.length - 8));
         answer(gather, 1, template, found(2, ShardCover.of(TABLE, 2), new long[] {2}, new float[] {2}));
-        assertThat(heard).last().asString().startsWith("MALFORMED_MESSAGE A reply contradicts itself");
+        assertThat(heard).last().asString().startsWith("MALFORMED_MESSAGE cannot decode reply");
     }
 
     @Test

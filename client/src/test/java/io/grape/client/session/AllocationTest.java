@@ -22,12 +22,12 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The path of a write through the client's machine and back leaves no garbage once it is warm. */
+/** Verifies that a write's round trip through the session layer does not allocate after warm-up. */
 class AllocationTest {
     private static final int WARM_UP = 20_000;
     private static final int MEASURED = 20_000;
 
-    /** Answers each write in the next poll, out of buffers that are made once. */
+    /** Replies to each write on the next poll, using preallocated buffers. */
     private static final class EchoNetwork implements ClientNetwork, NodeLink {
         private static final int TEMPLATE = 2;
         private final UnsafeBuffer event = new UnsafeBuffer(new byte[0]);
@@ -153,8 +153,7 @@ class AllocationTest {
         long allocated = threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
         assertThat(counter.replies).isEqualTo(WARM_UP + MEASURED);
         assertThat(window.lastSequence()).isEqualTo(WARM_UP + MEASURED);
-        // The measurement itself, and a compilation that ends meanwhile, may allocate a little; a byte for each does
-        // not.
+        // Allow less than one byte per write, for allocations by the measurement itself and by JIT compilation.
         assertThat(allocated).isLessThan(MEASURED);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The places of a client and their limits; the test is the thread that turns the machine. */
+/** Tests slot limits and the lifecycle of {@link ClientCore}. The test thread drives the duty cycle. */
 class ClientCoreTest {
     private static final long SECOND_NS = 1_000_000_000;
 
@@ -83,7 +83,7 @@ class ClientCoreTest {
         RequestSlot second = core.tryAcquire();
         assertThat(second).isNotNull().isNotSameAs(first);
         assertThat(core.tryAcquire()).isNull();
-        assertThatThrownBy(() -> core.acquire(0)).hasMessageContaining("All 2 places");
+        assertThatThrownBy(() -> core.acquire(0)).hasMessageContaining("all 2 request slots");
         assertCode(ErrorCode.BACK_PRESSURE, () -> core.acquire(1));
         core.abandon(first);
         assertThat(core.acquire(0)).isSameAs(first);
@@ -95,20 +95,20 @@ class ClientCoreTest {
         core.acquire(0);
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> core.acquire(60 * SECOND_NS))
-                .hasMessageContaining("Interrupted while waiting for a free place")
+                .hasMessageContaining("interrupted while waiting for a request slot")
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACK_PRESSURE));
         assertThat(Thread.interrupted()).isTrue();
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> core.awaitSession(60 * SECOND_NS))
-                .hasMessageContaining("Interrupted while connecting");
+                .hasMessageContaining("interrupted while connecting");
         assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
     void nobodyWhoAnswersIsNamedWithTheEndpoints() {
         assertThatThrownBy(() -> core.awaitSession(1))
-                .hasMessageContaining("No node answered at [node1:9000]")
+                .hasMessageContaining("no node responded at [node1:9000]")
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT));
     }
@@ -147,7 +147,7 @@ class ClientCoreTest {
     void aCallbackThatThrowsAtTheCloseKeepsNobodyElseFromHearingOfIt(boolean isTakenOver) {
         SimulatedClient.Outcome first = write(1);
         first.onOutcome = () -> {
-            throw new IllegalStateException("a callback's own defect");
+            throw new IllegalStateException("callback failure");
         };
         SimulatedClient.Outcome second = write(2);
         if (isTakenOver) {

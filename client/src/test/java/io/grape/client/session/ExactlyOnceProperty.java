@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Whatever the network and the nodes do, each request has one outcome, and success means committed. */
+/**
+ * Verifies that, under network and node faults, each request completes exactly once and every successful write is
+ * committed.
+ */
 class ExactlyOnceProperty {
     private static final long MS = 1_000_000;
     private static final long DEADLINE_NS = 3_000 * MS;
@@ -82,7 +85,7 @@ class ExactlyOnceProperty {
         }
     }
 
-    /** Every acknowledged write was committed under its own index, and none index was given twice. */
+    /** Asserts that every successful write was committed at a distinct index, and that all others timed out. */
     private static void checkCommitted(SimulatedCluster cluster, List<SimulatedClient.Outcome> writes) {
         Map<Long, SimulatedClient.Outcome> byIndex = new HashMap<>();
         for (SimulatedClient.Outcome write : writes) {

@@ -17,7 +17,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What a write says that its client had heard of, and what becomes of the refusals that hang on it. */
+/** Tests the known commit index that each write carries, and the handling of related rejections. */
 class KnownIndexTest {
     private static final long MS = 1_000_000;
     private static final long LONG_NS = 60_000 * MS;
@@ -99,7 +99,7 @@ class KnownIndexTest {
                 .satisfies(index -> assertThat(index).isLessThan(500));
     }
 
-    /** The index of a group with a short log would be refused by one that has forgotten clients far behind it. */
+    /** A low index from the old group could be rejected as expired by a new owner whose log is much longer. */
     @Test
     void aWriteWhoseShardHasMovedSaysWhatTheClientKnowsOfTheNewOwnersLog() {
         client.run(10 * MS);
@@ -113,7 +113,7 @@ class KnownIndexTest {
         client.sessions.onTable(table);
         client.sessions.onLeaderWord(owner, cluster.leader, cluster.term);
         cluster.trouble = SimulatedCluster.Trouble.NONE;
-        // What names the group is another from here on.
+        // Rerouting changes the group id in the frame, so reset the check for identical retries.
         cluster.contents.clear();
         refuse(slot, ErrorCode.NOT_OWNER);
         client.run(100 * MS);
@@ -121,7 +121,7 @@ class KnownIndexTest {
         assertThat(knownIndices()).containsExactly(700L);
     }
 
-    /** The write was sent twice to the group before, which refuses both copies, one after the other. */
+    /** The previous owner received two attempts of the write and rejects both. */
     @Test
     void aLateRefusalByTheOwnerBeforeIsNotTakenForOneByTheNewOwner() {
         client.run(10 * MS);
@@ -135,7 +135,7 @@ class KnownIndexTest {
         client.sessions.onLeaderWord(owner, cluster.leader, cluster.term);
         cluster.contents.clear();
         Refusal refusal =
-                new Refusal(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "no: NOT_OWNER");
+                new Refusal(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "rejected: NOT_OWNER");
         client.requests.onRefusal(refusal, cluster.nowNs);
         client.run(20 * MS);
         assertThat(slot.groupId).isEqualTo(owner);
@@ -152,7 +152,7 @@ class KnownIndexTest {
         SimulatedClient.Outcome write = lost;
         refuse(slot, ErrorCode.VERSION_MISMATCH);
         assertThat(write.code).isEqualTo(ErrorCode.VERSION_MISMATCH);
-        assertThat(write.text).isEqualTo("no: VERSION_MISMATCH");
+        assertThat(write.text).isEqualTo("rejected: VERSION_MISMATCH");
     }
 
     @Test
@@ -160,7 +160,7 @@ class KnownIndexTest {
         RequestSlot slot = sentAndUncertain();
         refuse(slot, ErrorCode.SESSION_EXPIRED);
         assertThat(lost.code).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(lost.text).endsWith("its outcome is unknown.");
+        assertThat(lost.text).endsWith("its outcome is unknown");
         assertThat(lost.outcomes).isOne();
     }
 
@@ -181,6 +181,6 @@ class KnownIndexTest {
 
     private void refuse(RequestSlot slot, ErrorCode code) {
         client.requests.onRefusal(
-                new Refusal(slot.attemptSessionId, slot.correlationId, code, 5, -1, "no: " + code), cluster.nowNs);
+                new Refusal(slot.attemptSessionId, slot.correlationId, code, 5, -1, "rejected: " + code), cluster.nowNs);
     }
 }

@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.SessionStatus;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** One thing that goes wrong at a time, in virtual time. */
+/** Tests request handling under one fault at a time, in virtual time. */
 class RequestsTest {
     private static final long MS = 1_000_000;
     private static final long LONG_NS = 60_000 * MS;
@@ -44,7 +44,7 @@ class RequestsTest {
         SimulatedClient.Outcome write = client.write(1, 500 * MS);
         client.run(501 * MS);
         assertThat(write.code).isEqualTo(ErrorCode.TIMED_OUT);
-        assertThat(write.text).contains("after 0 attempts").contains("nothing was done");
+        assertThat(write.text).contains("after 0 attempts").contains("the write was not applied");
         assertThat(client.window.lastSequence()).isZero();
     }
 
@@ -55,11 +55,11 @@ class RequestsTest {
         cluster.trouble = new SimulatedCluster.Trouble(1000, 0, 0, 0, 0);
         client.run(5_001 * MS);
         assertThat(write.code).isEqualTo(ErrorCode.TIMED_OUT);
-        assertThat(write.text).contains("the outcome is unknown").doesNotContain("nothing was done");
+        assertThat(write.text).contains("the outcome is unknown").doesNotContain("the write was not applied");
         assertThat(client.window.acknowledgedThrough()).isEqualTo(1);
     }
 
-    /** Submits a write that reaches nobody, and returns its slot. */
+    /** Submits a write that the network drops, and returns its slot. */
     private RequestSlot sentIntoTheVoid() {
         client.run(10 * MS);
         cluster.trouble = new SimulatedCluster.Trouble(1000, 0, 0, 0, 0);
@@ -72,7 +72,7 @@ class RequestsTest {
 
     private void refuse(RequestSlot slot, ErrorCode code, int retryAfterMs) {
         client.requests.onRefusal(
-                new Refusal(slot.attemptSessionId, slot.correlationId, code, retryAfterMs, -1, "no: " + code),
+                new Refusal(slot.attemptSessionId, slot.correlationId, code, retryAfterMs, -1, "rejected: " + code),
                 cluster.nowNs);
     }
 
@@ -85,13 +85,13 @@ class RequestsTest {
         assertThat(slot.state).isEqualTo(RequestSlot.State.SENT);
         refuse(slot, ErrorCode.MEMORY_LIMIT, 1000);
         assertThat(lost.code).isEqualTo(ErrorCode.MEMORY_LIMIT);
-        assertThat(lost.text).startsWith("no: MEMORY_LIMIT").endsWith("its outcome is unknown.");
+        assertThat(lost.text).startsWith("rejected: MEMORY_LIMIT").endsWith("its outcome is unknown");
     }
 
     @Test
     void refusalOfTheOnlyAttemptIsToldAsItIs() {
         refuse(sentIntoTheVoid(), ErrorCode.MEMORY_LIMIT, 1000);
-        assertThat(lost.text).isEqualTo("no: MEMORY_LIMIT");
+        assertThat(lost.text).isEqualTo("rejected: MEMORY_LIMIT");
     }
 
     @Test
@@ -111,7 +111,7 @@ class RequestsTest {
         refuse(slot, ErrorCode.BACK_PRESSURE, 100_000);
         client.run(LONG_NS);
         assertThat(lost.code).isEqualTo(ErrorCode.TIMED_OUT);
-        assertThat(lost.text).contains("nothing was done").contains("no: BACK_PRESSURE");
+        assertThat(lost.text).contains("the write was not applied").contains("rejected: BACK_PRESSURE");
     }
 
     @Test
@@ -313,7 +313,7 @@ class RequestsTest {
         assertThat(client.agent.roleName()).isEqualTo("grape-client");
     }
 
-    /** With more nodes than replicas, the node that is asked first holds some groups only. */
+    /** If there are more nodes than replicas, the first node contacted may not host the group. */
     @Test
     void aReadThatAnyReplicaMayAnswerFindsOneAlsoIfTheFirstNodeHasNone() {
         client.run(10 * MS);

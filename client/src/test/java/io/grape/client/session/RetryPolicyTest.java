@@ -47,7 +47,7 @@ class RetryPolicyTest {
         assertThat(RetryPolicy.pauseNs(refusal, 0, true)).isEqualTo(2_000_000);
         assertThat(RetryPolicy.pauseNs(refusal, 3, true)).isEqualTo(16_000_000);
         assertThat(RetryPolicy.pauseNs(refusal, 9, true))
-                .as("what the node said")
+                .as("capped at the node's retry-after hint")
                 .isEqualTo(50_000_000);
         assertThat(RetryPolicy.pauseNs(refusal, 0, false)).isEqualTo(2_000_000);
         assertThat(RetryPolicy.pauseNs(refusal, 9, false)).isEqualTo(16_000_000);

@@ -20,11 +20,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Whom a client is connected with while the members of its cluster change. */
+/** Tests session management and replica selection as cluster membership changes. */
 class SessionsTest {
     private static final long SECOND_NS = 1_000_000_000;
 
-    /** Correlation id of the last connect at each endpoint whose link is open; 0 before the first. */
+    /**
+     * Maps each open link's endpoint to the correlation id of its latest connect request, or to 0 if there was none.
+     */
     private final Map<String, Long> links = new HashMap<>();
 
     private final Map<Integer, String> members = new TreeMap<>(Map.of(1, "node1:9000"));
@@ -32,7 +34,7 @@ class SessionsTest {
     private final Map<String, Long> refusals = new HashMap<>();
     private long nowNs;
 
-    /** A network on which only the test answers. */
+    /** A network that records connect requests and never replies. */
     private final class Links implements ClientNetwork {
         @Override
         public NodeLink open(String endpoint) {
@@ -94,7 +96,7 @@ class SessionsTest {
                 new Leaders());
     }
 
-    /** Nodes 1 and 2 hold group 1, nodes 2 and 3 group 2; the second of each leads. */
+    /** Sets up group 1 on nodes 1 and 2, led by node 2, and group 2 on nodes 2 and 3, led by node 3. */
     private void meetTwoGroups() {
         members.putAll(Map.of(2, "node2:9000", 3, "node3:9000"));
         for (int nodeId : members.keySet()) {
@@ -110,7 +112,7 @@ class SessionsTest {
         sessions.onLeaderWord(2, 3, 1);
     }
 
-    /** A node gives a session, or tells of the members on the one that it gave. */
+    /** Delivers a session event, with the current member list, from the given node. */
     private void hear(int nodeId, SessionStatus status) {
         hear(nodeId, status, status == SessionStatus.OPEN ? links.get(members.get(nodeId)) : -1);
     }
@@ -123,7 +125,7 @@ class SessionsTest {
                 nowNs);
     }
 
-    /** Lets time pass; node 1 is heard all the while. */
+    /** Advances virtual time while keeping node 1's session alive. */
     private void run(long durationNs) {
         for (long endNs = nowNs + durationNs; nowNs < endNs; nowNs += SECOND_NS / 100) {
             sessions.onHeard(1, nowNs);

@@ -13,9 +13,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The client's machine without its thread: the test turns it. */
+/** The client's session layer without a polling thread. Tests drive its duty cycle in virtual time. */
 final class SimulatedClient {
-    /** One request's outcome. */
+    /** Records the outcome of one request. */
     static final class Outcome implements ReplyHandler {
         int outcomes;
         long index = -1;
@@ -47,7 +47,7 @@ final class SimulatedClient {
         @Override
         public boolean isCancelled() {
             if (throwsWhenAsked) {
-                throw new IllegalStateException("a callback that throws");
+                throw new IllegalStateException("callback failure");
             }
             return isCancelled;
         }
@@ -96,7 +96,7 @@ final class SimulatedClient {
                 view);
     }
 
-    /** Submits a write, or returns null if every slot is taken. */
+    /** Submits a write, or returns null if no slot is free. */
     @Nullable
     Outcome write(long id, long timeoutNs) {
         RequestSlot slot = acquire();
@@ -118,7 +118,7 @@ final class SimulatedClient {
         return outcome;
     }
 
-    /** Submits a read, or returns null if every slot is taken. */
+    /** Submits a read, or returns null if no slot is free. */
     @Nullable
     Outcome read(int target, long timeoutNs) {
         RequestSlot slot = acquire();
@@ -154,7 +154,7 @@ final class SimulatedClient {
         submissions.offer(slot);
     }
 
-    /** Turns the machine for some virtual time. */
+    /** Runs duty cycles for the given duration of virtual time. */
     void run(long durationNs) {
         long endNs = cluster.nowNs + durationNs;
         while (cluster.nowNs < endNs) {

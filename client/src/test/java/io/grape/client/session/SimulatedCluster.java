@@ -27,11 +27,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Three nodes on a virtual network under virtual time, from one seed: messages are lost, doubled, delayed and
- * reordered, links break, leaders change with and without having committed, and nodes forget their sessions.
+ * A deterministic, seeded simulation of three nodes in virtual time. It drops, duplicates, delays and reorders
+ * messages, breaks links, loses sessions, and changes leaders before or after a write commits.
  */
 final class SimulatedCluster implements ClientNetwork {
-    /** How often things go wrong, out of a thousand. */
+    /** Fault probabilities in parts per thousand. */
     record Trouble(int lost, int doubled, int slow, int pressed, int brokenLink) {
         static final Trouble NONE = new Trouble(0, 0, 0, 0, 0);
     }
@@ -43,7 +43,7 @@ final class SimulatedCluster implements ClientNetwork {
         }
     }
 
-    /** Destination of frames to the client. */
+    /** The destination id of frames sent to the client. */
     private static final int CLIENT = 0;
 
     private static final int NODES = 3;
@@ -134,25 +134,25 @@ final class SimulatedCluster implements ClientNetwork {
         };
     }
 
-    /** What must hold of every request at the moment when it is sent. */
+    /** Checks the sequencing invariants of a write as it is sent. */
     private void check(Request request) {
         if (!request.isWrite()) {
             return;
         }
         if (request.sequence() - request.acknowledgedThrough() > WriteWindow.LENGTH
                 || request.sequence() <= request.acknowledgedThrough()) {
-            throw new AssertionError("outside the window: " + request);
+            throw new AssertionError("sequence is outside the write window: " + request);
         }
         for (long sequence = 1; sequence <= request.acknowledgedThrough(); sequence++) {
             if (!answeredSequences.contains(sequence)) {
-                throw new AssertionError("sequence " + sequence + " has no outcome and is said to have one");
+                throw new AssertionError("sequence " + sequence + " was acknowledged before it completed");
             }
         }
-        // The part behind session, correlation and acknowledgedThrough never changes for a sequence.
+        // All bytes after acknowledgedThrough must be identical in every attempt with the same sequence.
         String content = new String(request.bytes(), 48, request.bytes().length - 48, StandardCharsets.ISO_8859_1);
         String before = contents.putIfAbsent(request.sequence(), content);
         if (before != null && !before.equals(content)) {
-            throw new AssertionError("sequence " + request.sequence() + " carried two contents");
+            throw new AssertionError("sequence " + request.sequence() + " was reused with different contents");
         }
     }
 
@@ -254,10 +254,10 @@ final class SimulatedCluster implements ClientNetwork {
         carry(
                 CLIENT,
                 ReplyFrames.error(
-                        request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "no: " + code));
+                        request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "rejected: " + code));
     }
 
-    /** Sends the client a frame of the test's own making. */
+    /** Sends an arbitrary frame to the client. */
     void tell(byte[] frame) {
         carry(CLIENT, frame);
     }

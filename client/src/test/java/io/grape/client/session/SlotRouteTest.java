@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The group of a request is read out of its points, by the table that is newest when it is sent again. */
+/** Verifies that a resent request is routed by its points, using the latest shard table. */
 class SlotRouteTest {
     private static final int COLLECTION = 7;
     private static final ShardTable TABLE = FirstTable.of(16, 3, List.of(1));

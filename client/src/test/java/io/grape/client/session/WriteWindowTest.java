@@ -53,7 +53,7 @@ class WriteWindowTest {
         assertThat(window.acknowledgedThrough()).isEqualTo(9);
         assertThat(reserve(window, 4 + WriteWindow.LENGTH)).isTrue();
         window.answered(4 + WriteWindow.LENGTH);
-        // However many are left out where nothing is on its way.
+        // A gap of any size is allowed while no write is pending.
         window.tellThrough(9_999);
         assertThat(reserve(window, 10_000)).isTrue();
         assertThat(window.lastSequence()).isEqualTo(10_000);

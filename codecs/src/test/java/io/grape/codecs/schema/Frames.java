@@ -17,15 +17,15 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes arbitrary messages through the generated encoders and reads them back through the generated decoders, by name,
- * so that a message added to the schema is tested without a line being added here.
+ * Encodes random messages and decodes them with the generated codecs. Uses reflection, so messages added to the
+ * schema are tested automatically.
  */
 public final class Frames {
     private static final String PACKAGE = "io.grape.codecs.sbe.";
     private static final int MAX_ELEMENTS = 5;
     private static final int MAX_DATA_LENGTH = 40;
 
-    /** Above every value of the type but the null value. */
+    /** The SBE null value, which is also the exclusive upper bound of valid values. */
     private static final long UINT32_NULL = 0xFFFF_FFFFL;
 
     private static final int UINT8_NULL = 255;
@@ -36,14 +36,14 @@ public final class Frames {
         this.schema = schema;
     }
 
-    /** A frame and what was put into it, in wire order. */
+    /** An encoded frame and its field values in wire order. */
     public record Frame(Message message, UnsafeBuffer buffer, List<String> values) {
         public int length() {
             return buffer.capacity();
         }
     }
 
-    /** Encodes one message with arbitrary values. The buffer has exactly the frame's length. */
+    /** Encodes one message with random values. The buffer's capacity equals the frame length. */
     public Frame write(Message message, Random random) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
         Object encoder = instance(message.name() + "Encoder");
@@ -148,7 +148,7 @@ public final class Frames {
     private Object value(String type, Random random) {
         if (schema.enums().containsKey(type)) {
             Object[] constants = type(type).getEnumConstants();
-            // The generated ones for null and unknown stand after those of the schema.
+            // Exclude the generated null and unknown constants, which follow the declared values.
             return constants[random.nextInt(schema.enums().get(type).values().size())];
         }
         return switch (type) {
@@ -157,7 +157,7 @@ public final class Frames {
             case "uint32" -> random.nextLong(UINT32_NULL);
             case "int64", "uint64" -> random.nextLong();
             case "float" -> Float.intBitsToFloat(random.nextInt() & 0x7F7F_FFFF);
-            default -> throw new IllegalArgumentException("no arbitrary value is known for type " + type);
+            default -> throw new IllegalArgumentException("cannot generate a random value of type " + type);
         };
     }
 

@@ -11,25 +11,25 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
 /**
- * The schema file as plain records, in the order of the file.
+ * The SBE schema as plain records, in declaration order.
  *
- * @param id         schema id
- * @param version    schema version
- * @param messages   every message
- * @param enums      every enum by name
- * @param composites every composite by name
+ * @param id schema id
+ * @param version schema version
+ * @param messages all messages
+ * @param enums enums by name
+ * @param composites composite types by name
  */
 public record Schema(
         int id, int version, List<Message> messages, Map<String, EnumType> enums, Map<String, Composite> composites) {
 
-    /** A message, or a repeating group when {@code id} is that of a field. */
+    /** A message or a repeating group. For a group, {@code id} is a field id. */
     public record Message(
             String name, int id, String description, List<Field> fields, List<Message> groups, List<Field> data) {}
 
-    /** A field of a block, or variable data; {@code sinceVersion} is 1 for what was there from the beginning. */
+    /** A fixed-length or variable-length field. {@code sinceVersion} defaults to 1. */
     public record Field(String name, int id, String type, int sinceVersion, String description) {}
 
-    /** An enum with its values by name. */
+    /** An enum type and its values. */
     public record EnumType(String name, String encodingType, String description, List<EnumValue> values) {}
 
     /** One value of an enum. */
@@ -38,7 +38,7 @@ public record Schema(
     /** A composite and its members in order. */
     public record Composite(String name, String description, List<Field> members) {}
 
-    /** Reads the schema that travels in the jar. */
+    /** Loads the schema from the class path. */
     public static Schema load() {
         try (InputStream in = Schema.class.getResourceAsStream("/io/grape/codecs/grape-codecs.xml")) {
             DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
@@ -46,11 +46,11 @@ public record Schema(
             Document document = factory.newDocumentBuilder().parse(in);
             return of(document.getDocumentElement());
         } catch (Exception e) {
-            throw new IllegalStateException("the schema cannot be read", e);
+            throw new IllegalStateException("cannot read the schema", e);
         }
     }
 
-    /** Returns the bytes that a field takes in a block. */
+    /** Returns the encoded length of a type in bytes. */
     public int lengthOf(String type) {
         if (enums.containsKey(type)) {
             return lengthOf(enums.get(type).encodingType());
@@ -65,16 +65,16 @@ public record Schema(
             case "uint16", "int16" -> 2;
             case "uint32", "int32", "float" -> 4;
             case "uint64", "int64", "double" -> 8;
-            default -> throw new IllegalArgumentException("no length is known for type " + type);
+            default -> throw new IllegalArgumentException("unknown type " + type);
         };
     }
 
-    /** Returns the bytes of the fixed block of a message or of a group element. */
+    /** Returns the fixed block length of a message or group element in bytes. */
     public int blockLength(Message block) {
         return block.fields().stream().mapToInt(field -> lengthOf(field.type())).sum();
     }
 
-    /** Returns the bytes of the fixed block as a schema version had it. */
+    /** Returns the fixed block length in the given schema version. */
     public int blockLength(Message block, int atVersion) {
         return block.fields().stream()
                 .filter(field -> field.sinceVersion() <= atVersion)
@@ -95,7 +95,7 @@ public record Schema(
                     case "enum" -> enums.put(name(type), enumType(type));
                     case "composite" -> composites.put(name(type), composite(type));
                     default -> {
-                        // Fields of messages are read with their message.
+                        // Message fields are parsed by message().
                     }
                 }
             }

@@ -1,4 +1,2 @@
-/**
- * The schema as the tests see it: read from its XML by hand, so that what is generated from it can be checked against it.
- */
+/** An independent model of the SBE schema, used to verify the generated codecs and documentation. */
 package io.grape.codecs.schema;

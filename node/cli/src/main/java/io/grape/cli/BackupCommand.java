@@ -12,39 +12,38 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape backup}: copies a node's newest checkpoint, also while the node runs. */
+/** {@code grape backup}: copies a node's latest checkpoints. The node may be running. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
-        description = "Copies the newest checkpoints of a node, which may be running, and checks every block of it.")
+        description = {"Backs up a node's latest checkpoints.", "Every block is verified as it is copied. The node can keep running."})
 final class BackupCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "Data directory of the node")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @Option(names = "--data", required = true, paramLabel = "DIR", description = "Data directory of the node to back up")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path data;
 
-    @Parameters(paramLabel = "PATH", description = "Where to; must not exist, or be empty")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @Parameters(paramLabel = "PATH", description = "Destination directory; must be empty or not exist")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path target;
 
     @Override
     public Integer call() {
         List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(data, target, null, ClusterState::savedTable);
-        spec.commandLine().getOut().println("backed up " + text(copied) + " to " + target);
+        spec.commandLine().getOut().println("Backed up " + text(copied) + " to " + target);
         List<Integer> missing = CheckpointCopy.missing(target, ClusterState::savedTable);
         if (!missing.isEmpty()) {
             spec.commandLine()
                     .getOut()
-                    .println("this is a part of the cluster: the node does not hold groups " + missing
-                            + ", and their points are not in the backup");
+                    .println("WARNING: partial backup. This node does not host groups " + missing + ", so their points are not included.");
         }
         return ExitCode.OK;
     }
 
-    /** Every collection has a store in each data group; group 0 has none. */
+    /** Formats totals across groups. Every data group stores every collection, so collection counts are not summed. */
     static String text(List<CheckpointCopy.Summary> groups) {
         int collections = 0;
         long points = 0;
@@ -57,7 +56,6 @@ final class BackupCommand implements Callable<Integer> {
         String entries = groups.stream()
                 .map(group -> group.groupId() + ":" + group.index())
                 .collect(Collectors.joining(" "));
-        return collections + " collections, " + points + " points, as of group:entry " + entries + " ("
-                + bytes / (1 << 20) + " MiB)";
+        return collections + (collections == 1 ? " collection, " : " collections, ") + points + " points (" + bytes / (1 << 20) + " MiB; group:index " + entries + ")";
     }
 }

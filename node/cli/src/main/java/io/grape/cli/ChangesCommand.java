@@ -20,13 +20,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape collection changes}: what was written to a collection, out of the logs of its groups. */
+/** {@code grape collection changes}: prints a collection's change feed, read from the Raft log of each group. */
 @Command(
         name = "changes",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints the writes to a collection that the logs still hold, one a line, group after group.",
-            "With --follow it waits for more. A group's log begins where it was compacted: COMPACTED says so."
+            "Prints a collection's change feed, one write per line.",
+            "Writes are read from the Raft log and are ordered within each group. " + "Fails with COMPACTED if the starting index is no longer in the log."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,7 +37,7 @@ final class ChangesCommand implements Callable<Integer> {
     private static final Duration LOOK = Duration.ofMillis(200);
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
@@ -46,19 +46,19 @@ final class ChangesCommand implements Callable<Integer> {
     @Mixin
     private final OutputOptions output = new OutputOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The collection")
+    @Parameters(paramLabel = "NAME", description = "Collection name")
     private String name = "";
 
-    @Option(names = "--group", description = "Of this group only. Default: of all, one after the other")
+    @Option(names = "--group", description = "Read only this Raft group. Default: all groups")
     private @Nullable Integer group;
 
-    @Option(names = "--from", paramLabel = "INDEX", description = "First log index. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--from", paramLabel = "INDEX", description = "Log index to start from. Default: ${DEFAULT-VALUE}")
     private long from = 1;
 
-    @Option(names = "--limit", paramLabel = "WRITES", description = "Print so many at most. Default: all")
+    @Option(names = "--limit", paramLabel = "WRITES", description = "Maximum number of writes to print. Default: no limit")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--follow", description = "Wait for more, until Ctrl-C or --limit")
+    @Option(names = "--follow", description = "Keep printing new writes until interrupted or --limit is reached")
     private boolean isFollowed;
 
     @Override

@@ -11,34 +11,34 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape checkpoint}: checks a node's newest checkpoint, or a backup, without changing it. */
+/** {@code grape checkpoint}: verifies a node's latest checkpoint, or a backup, without modifying it. */
 @Command(
         name = "checkpoint",
         mixinStandardHelpOptions = true,
-        description = "Checks a checkpoint; changes nothing, so it may be used beside a running node.")
+        description = {"Verifies checkpoints and backups.", "Read-only, and safe to use while the node is running."})
 final class CheckpointCommand implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name what to do with the checkpoint: verify");
+        throw new ParameterException(spec.commandLine(), "Missing subcommand: verify");
     }
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Reads every block and checks its checksum; exit code 1 if one is damaged.")
-    int verify(@Parameters(paramLabel = "PATH", description = "Data directory of a node, or a backup") Path path) {
+            description = "Verifies the checksum of every block. Exits with 1 if any block is corrupt.")
+    int verify(@Parameters(paramLabel = "PATH", description = "Node data directory or backup directory") Path path) {
         try {
             List<CheckpointCopy.Summary> sound = CheckpointCopy.verify(path);
-            spec.commandLine().getOut().println("sound: " + BackupCommand.text(sound));
+            spec.commandLine().getOut().println("OK: " + BackupCommand.text(sound));
             return ExitCode.OK;
         } catch (FaultException ex) {
             if (ex.code() != ErrorCode.DATA_CORRUPT) {
                 throw ex;
             }
-            spec.commandLine().getOut().println("DAMAGED: " + ex.getMessage());
+            spec.commandLine().getOut().println("CORRUPT: " + ex.getMessage());
             return ExitCode.CHECK_FAILED;
         }
     }

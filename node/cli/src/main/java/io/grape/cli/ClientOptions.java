@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of every command that talks to a cluster. */
+/** Connection options shared by all commands that contact a cluster. */
 final class ClientOptions {
     private static final String KEY_VARIABLE = "GRAPE_API_KEY";
 
@@ -22,26 +22,26 @@ final class ClientOptions {
             split = ",",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:9410",
-            description = "One node or more; the rest is learnt from them. Default: ${DEFAULT-VALUE}")
+            description = "Comma-separated node addresses; other nodes are discovered automatically. " + "Default: ${DEFAULT-VALUE}")
     private List<String> endpoints = List.of();
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "How long to try. Default: ${DEFAULT-VALUE}")
+            description = "Connection and request timeout. Default: ${DEFAULT-VALUE}")
     private int timeoutSeconds;
 
     @Option(
             names = "--api-key-file",
             paramLabel = "FILE",
-            description = "Holds the API key in its first line. Default: the key in the variable " + KEY_VARIABLE)
+            description = "Read the API key from the first line of this file. Default: the environment variable " + KEY_VARIABLE)
     private @Nullable Path keyFile;
 
     @Option(
             names = "--response-host",
             paramLabel = "HOST",
-            description = "Address of this machine to which nodes answer. Default: the one from which they are reached")
+            description = "Local address that nodes send responses to. Default: detected from the route to the nodes")
     private @Nullable String responseHost;
 
     private byte[] credentials() {
@@ -50,7 +50,7 @@ final class ClientOptions {
             try {
                 key = Files.readString(keyFile).lines().findFirst().orElse("");
             } catch (IOException ex) {
-                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read " + keyFile + ": " + ex, ex);
+                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read API key file " + keyFile + ": " + ex, ex);
             }
         }
         return key == null ? new byte[0] : key.strip().getBytes(StandardCharsets.US_ASCII);
@@ -60,7 +60,7 @@ final class ClientOptions {
         return GrapeClient.connect(config().build());
     }
 
-    /** Returns a builder with what the options say. */
+    /** Returns a client configuration builder initialized from these options. */
     ClientConfig.Builder config() {
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         return ClientConfig.builder()
@@ -68,7 +68,7 @@ final class ClientOptions {
                 .responseHost(responseHost)
                 .connectTimeout(timeout)
                 .requestTimeout(timeout)
-                // A search takes a place for each group.
+                // A search uses one request slot per group.
                 .maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT)
                 .credentials(credentials());
     }

@@ -22,17 +22,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code grape cluster}: a cluster of processes on this machine, for trying things out. */
+/** {@code grape cluster}: manages a local multi-process cluster for development and evaluation. */
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        description = "Starts, stops and shows a cluster of processes on this machine, on loopback.",
+        description = "Manages a local development cluster.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape cluster start --nodes 3",
             "  grape cluster status",
             "  grape cluster stop",
-            "Its data stays in the directory; start it again and it is there."
+            "Nodes listen on the loopback interface. Data is kept across restarts."
         })
 final class ClusterCommand implements Runnable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
@@ -40,10 +40,10 @@ final class ClusterCommand implements Runnable {
     private static final List<String> JVM_OPTIONS = List.of("-Xms192m", "-Xmn128m", "-Xmx512m");
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    /** Where the cluster lives. */
+    /** The {@code --directory} option shared by the subcommands. */
     static final class Place {
         @Option(names = "--directory", paramLabel = "DIR", description = "Cluster directory. Default: ~/.grape/cluster (.grape/cluster in a source checkout)")
         private @Nullable Path directory;
@@ -55,14 +55,14 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name what to do with the cluster: start, stop or status");
+        throw new ParameterException(spec.commandLine(), "Missing subcommand: start, stop or status");
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Starts the nodes and waits until one leads.")
+    @Command(mixinStandardHelpOptions = true, description = "Starts a local cluster in the background and waits for a leader.")
     int start(
             @Mixin Place place,
-            @Option(names = "--nodes", defaultValue = "3", description = "1 to 9. Default: ${DEFAULT-VALUE}") int nodes,
-            @Option(names = "--sync", defaultValue = "force", description = "force, async or none") String syncPolicy)
+            @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}") int nodes,
+            @Option(names = "--sync", defaultValue = "force", description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}") String syncPolicy)
             throws IOException {
         Path directory = Files.createDirectories(place.path());
         Optional<ClusterRecord> before = ClusterRecord.read(directory);
@@ -73,8 +73,7 @@ final class ClusterCommand implements Runnable {
         if (before.isPresent() && before.get().members().size() != nodes) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster in " + directory + " was made of "
-                            + before.get().members().size() + " nodes: give --nodes so, or another --directory");
+                    "the cluster in " + directory + " was created with " + before.get().members().size() + " nodes, but --nodes is " + nodes + "; use the original node count or a different --directory");
         }
         ClusterSpec wanted = new ClusterSpec(nodes, directory, GrapeCli.class.getName(), syncPolicy, JVM_OPTIONS);
         try (LocalCluster cluster = LocalCluster.create(wanted, true)) {
@@ -85,7 +84,7 @@ final class ClusterCommand implements Runnable {
             PrintWriter out = spec.commandLine().getOut();
             for (int nodeId = 1; nodeId <= nodes; nodeId++) {
                 out.printf(
-                        "node %d  %s  http://%s  process %d  log %s%n",
+                        "node %d  %s  http://%s  pid %d  log %s%n",
                         nodeId,
                         cluster.endpoint(nodeId),
                         cluster.endpoint(nodeId),
@@ -99,12 +98,12 @@ final class ClusterCommand implements Runnable {
     }
 
     private static String runsAlready(ClusterRecord cluster, Path directory) {
-        StringBuilder text = new StringBuilder("runs already: grape cluster stop");
+        StringBuilder text = new StringBuilder("is already running; stop it with 'grape cluster stop'");
         for (ClusterRecord.Member member : cluster.members()) {
             if (member.process().isEmpty()) {
                 text.append("; node ")
                         .append(member.nodeId())
-                        .append(" does not: grape serve --config ")
+                        .append(" is down, restart it with: grape serve --config ")
                         .append(directory.resolve("node-" + member.nodeId()).resolve("node.yaml"));
             }
         }
@@ -118,7 +117,7 @@ final class ClusterCommand implements Runnable {
                 .requestTimeout(START_TIMEOUT)
                 .build();
         try (GrapeClient client = GrapeClient.connect(config)) {
-            // A linearizable read: it is answered once a leader has heard a majority.
+            // A linearizable read completes only after a quorum has confirmed the leader.
             client.listCollections();
         } catch (GrapeException late) {
             cluster.requireRunning();
@@ -126,7 +125,7 @@ final class ClusterCommand implements Runnable {
         }
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Ends the nodes; their data stays.")
+    @Command(mixinStandardHelpOptions = true, description = "Stops the local cluster and keeps its data.")
     int stop(@Mixin Place place) throws IOException {
         Path directory = place.path();
         ClusterRecord cluster = require(directory);
@@ -134,16 +133,16 @@ final class ClusterCommand implements Runnable {
         int killed = cluster.stop(STOP_TIMEOUT);
         spec.commandLine()
                 .getOut()
-                .println(running + " nodes stopped" + (killed > 0 ? ", " + killed + " of them by SIGKILL" : ""));
+                .println("Stopped " + running + (running == 1 ? " node" : " nodes") + (killed > 0 ? " (" + killed + " timed out and required SIGKILL)" : ""));
         return killed == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Shows the nodes, as grape status does.")
+    @Command(mixinStandardHelpOptions = true, description = "Shows the status of the local cluster.")
     int status(@Mixin Place place, @Mixin OutputOptions output) throws IOException {
         ClusterRecord cluster = require(place.path());
         int running = cluster.running().size();
         if (running == 0) {
-            throw new GrapeException(ErrorCode.TIMED_OUT, "no node of it runs: grape cluster start");
+            throw new GrapeException(ErrorCode.TIMED_OUT, "the local cluster is not running; start it with 'grape cluster start'");
         }
         ClientConfig config =
                 ClientConfig.builder().endpoints(cluster.endpoints()).build();
@@ -164,6 +163,6 @@ final class ClusterCommand implements Runnable {
         return ClusterRecord.read(directory)
                 .orElseThrow(() -> new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
-                        "there is no cluster in " + directory + ": grape cluster start"));
+                        "no cluster found in " + directory + "; create one with 'grape cluster start'"));
     }
 }

@@ -22,39 +22,40 @@ import picocli.CommandLine.Help.Ansi;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What the nodes of a cluster said of themselves and of their groups, at one moment or nearly so.
+ * Status of every node and Raft group in a cluster. Nodes are queried independently, so the report is not an atomic
+ * snapshot.
  *
- * @param nodes  by ascending id
- * @param groups by ascending id; group 0 knows the collections and the shards, the others hold points
- * @param shards of the cluster
+ * @param nodes nodes in ascending id order
+ * @param groups groups in ascending id order; group 0 is the metadata group and the others store points
+ * @param shards total number of shards
  */
 record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
     private static final int METADATA = 0;
-    /** Of a node that lives; whoever asks wants to know soon which one does not. */
+    /** Short, so that an unreachable node is reported quickly. */
     private static final int ANSWER_SECONDS = 2;
 
     private static final String GROUPS = "%5s  %6s %6s %8s %10s %12s %8s %10s  %s%n";
     private static final String NODES = "%5s  %-9s %6s %10s %12s %8s  %-6s %-18s %s%n";
 
     /**
-     * One node.
+     * Status of one node.
      *
-     * @param nodeId  the node
-     * @param status  what it said of group 0 and of itself; null if it did not answer
-     * @param problem why not
+     * @param nodeId node id
+     * @param status status of the node and its metadata group replica, or null if the request failed
+     * @param problem error message if the request failed, otherwise empty
      */
     record Node(int nodeId, @Nullable NodeStatus status, String problem) {}
 
     /**
-     * One group.
+     * Status of one Raft group.
      *
-     * @param groupId  the group
-     * @param members  nodes with a replica
-     * @param replicas what those of them said that answered
-     * @param shards   that it owns
+     * @param groupId group id
+     * @param members ids of the nodes that host a replica
+     * @param replicas status of each replica that responded
+     * @param shards number of shards that the group owns
      */
     record Group(int groupId, List<Integer> members, List<NodeStatus> replicas, int shards) {
-        /** Returns the leader of the newest term that a replica knows of, or -1. */
+        /** Returns the reported leader with the highest term, or -1 if no replica reports a leader. */
         int leaderNodeId() {
             NodeStatus newest = null;
             for (NodeStatus status : replicas) {
@@ -102,7 +103,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         }
     }
 
-    /** Asks every member about each of its groups. */
+    /** Queries every node for the status of each group that it hosts. */
     static ClusterReport of(GrapeClient client) {
         ShardTable table = client.shards().table();
         Map<Integer, List<Integer>> members = new LinkedHashMap<>();
@@ -112,7 +113,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
                 members.put(group.groupId(), group.members());
             }
         }
-        // All at once: a node that is down is waited for, and the others not again for each of those.
+        // Query concurrently, so that the timeouts of unreachable nodes overlap.
         Map<Integer, CompletableFuture<NodeStatus>> asked = new LinkedHashMap<>();
         client.memberIds().forEach(nodeId -> asked.put(nodeId, ask(client, nodeId)));
         List<Node> nodes = new ArrayList<>();
@@ -141,7 +142,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         } catch (CompletionException failed) {
             String problem = failed.getCause() instanceof GrapeException refused
                     ? refused.code() + ": " + refused.getMessage()
-                    : ErrorCode.TIMED_OUT + ": no answer within " + ANSWER_SECONDS + " s";
+                    : ErrorCode.TIMED_OUT + ": no response within " + ANSWER_SECONDS + " s";
             return new Node(nodeId, null, problem);
         }
     }
@@ -155,8 +156,8 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
                 .filter(answering::contains)
                 .map(nodeId -> client.node(nodeId).statusAsync(groupId))
                 .toList();
-        // One that has no replica yet counts as one that does not answer, and the group as not whole: the table says
-        // so.
+        // A member that has not created its replica yet is treated as unreachable, so the group is reported as
+        // degraded.
         return asked.stream()
                 .map(each -> each.handle((status, failure) -> status).join())
                 .filter(Objects::nonNull)
@@ -179,7 +180,10 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         return answers().size() == nodes.size();
     }
 
-    /** Green: every replica of every group answers and follows its leader; yellow: a majority of each does; red: of one it does not. */
+    /**
+     * Returns green if all replicas of every group respond and agree on a leader, yellow if a majority of every group
+     * does, and red otherwise.
+     */
     String health() {
         if (isComplete() && groups.stream().allMatch(Group::isWhole)) {
             return "green";
@@ -187,7 +191,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         return groups.stream().allMatch(Group::isLed) ? "yellow" : "red";
     }
 
-    /** Returns the leader of group 0, or -1. */
+    /** Returns the leader of the metadata group, or -1 if there is none. */
     int leaderNodeId() {
         return groups.stream()
                 .filter(group -> group.groupId() == METADATA)
@@ -196,7 +200,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
                 .orElse(-1);
     }
 
-    /** Returns the entries that are committed in all groups. */
+    /** Returns the sum of the commit indexes of all groups. */
     long committed() {
         return groups.stream().mapToLong(Group::commitIndex).sum();
     }
@@ -229,14 +233,10 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
                 .toList();
     }
 
-    /** Prints a line for the cluster, one for each group and one for each node. */
+    /** Prints a summary line, a table of groups and a table of nodes. */
     void print(PrintWriter out, Ansi ansi) {
         long led = groups.stream().filter(group -> group.leaderNodeId() >= 0).count();
-        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  "
-                + answers().size() + " of " + nodes.size() + " nodes answer, "
-                + (leaderNodeId() < 0 ? "no leader" : "node " + leaderNodeId() + " leads") + ", " + led + " of "
-                + groups.size() + " groups led, " + shards + " shards, "
-                + String.format(Locale.ROOT, "%,d", points()) + " points, greatest lag " + greatestLag() + " entries"));
+        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  " + answers().size() + " of " + nodes.size() + " nodes up, " + (leaderNodeId() < 0 ? "no metadata leader" : "metadata leader is node " + leaderNodeId()) + ", " + led + " of " + groups.size() + " groups have a leader, " + shards + " shards, " + String.format(Locale.ROOT, "%,d", points()) + " points, max lag " + greatestLag() + " entries"));
         out.println();
         out.printf(GROUPS, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
         for (Group group : groups) {
@@ -295,7 +295,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         return status.leaderNodeId() < 0 ? "seeking" : "follower";
     }
 
-    /** Writes the same for scripts. */
+    /** Writes the report as JSON. */
     void write(JsonGenerator json) {
         json.writeStartObject();
         json.writeStringProperty("health", health());

@@ -19,12 +19,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code grape collection}: makes, lists, shows and drops collections. */
+/** {@code grape collection}: creates, inspects, renames and drops collections. */
 @Command(
         name = "collection",
         mixinStandardHelpOptions = true,
         subcommands = {ScrollCommand.class, ChangesCommand.class},
-        description = "Makes, lists, shows, counts, reads, renames and drops collections.",
+        description = "Creates, inspects and drops collections.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape collection create words --dimension 100 --metric cosine",
@@ -33,24 +33,24 @@ import tools.jackson.core.JsonGenerator;
         })
 final class CollectionCommand implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Name what to do: create, list, describe, count, scroll, changes, rename or drop");
+                spec.commandLine(), "Missing subcommand: create, list, describe, count, scroll, changes, rename or drop");
     }
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Makes a collection; the same again is a success.",
+            description = "Creates a collection. Succeeds if an identical collection already exists.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection create words --dimension 100 --metric cosine")
     int create(
-            @Parameters(paramLabel = "NAME", description = "1 to 128 of a-z, 0-9, _ and -") String name,
-            @Option(names = "--dimension", required = true, description = "Components of a vector") int dimension,
-            @Option(names = "--metric", required = true, description = "dot, cosine or euclidean") MetricName metric,
+            @Parameters(paramLabel = "NAME", description = "Collection name: 1 to 128 characters from a-z, 0-9, _ and -") String name,
+            @Option(names = "--dimension", required = true, description = "Number of dimensions per vector") int dimension,
+            @Option(names = "--metric", required = true, description = "Distance metric: dot, cosine or euclidean") MetricName metric,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(options, output, client -> List.of(client.createCollection(name, dimension, metric.metric)), false);
@@ -58,7 +58,7 @@ final class CollectionCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Lists the collections.",
+            description = "Lists all collections.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection list --json")
     int list(@Mixin ClientOptions options, @Mixin OutputOptions output) {
@@ -67,11 +67,11 @@ final class CollectionCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Shows one collection.",
+            description = "Shows a collection's dimension, metric and point count.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection describe words")
     int describe(
-            @Parameters(paramLabel = "NAME", description = "The collection") String name,
+            @Parameters(paramLabel = "NAME", description = "Collection name") String name,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(options, output, client -> List.of(client.collection(name)), false);
@@ -79,16 +79,16 @@ final class CollectionCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Counts the live points.",
+            description = "Counts the points in a collection.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection count words --consistency local")
     int count(
-            @Parameters(paramLabel = "NAME", description = "The collection") String name,
+            @Parameters(paramLabel = "NAME", description = "Collection name") String name,
             @Option(
                             names = "--consistency",
                             defaultValue = "linearizable",
                             converter = ConsistencyConverter.class,
-                            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+                            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
                     Consistency consistency,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
@@ -119,12 +119,12 @@ final class CollectionCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Gives a collection another name; its points stay.",
+            description = "Renames a collection.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection rename words vocabulary")
     int rename(
-            @Parameters(paramLabel = "NAME", description = "The collection") String name,
-            @Parameters(paramLabel = "NEW", description = "1 to 128 of a-z, 0-9, _ and -") String newName,
+            @Parameters(paramLabel = "NAME", description = "Current name") String name,
+            @Parameters(paramLabel = "NEW", description = "New name: 1 to 128 characters from a-z, 0-9, _ and -") String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(
@@ -136,23 +136,23 @@ final class CollectionCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Drops a collection and all its points.",
+            description = "Permanently deletes a collection and all its points.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection drop words --yes")
     int drop(
-            @Parameters(paramLabel = "NAME", description = "The collection") String name,
-            @Option(names = "--yes", required = true, description = "It is meant: nothing brings the points back")
+            @Parameters(paramLabel = "NAME", description = "Collection name") String name,
+            @Option(names = "--yes", required = true, description = "Confirm the deletion, which cannot be undone")
                     boolean isMeant,
             @Mixin ClientOptions options) {
         if (!isMeant) {
-            throw new ParameterException(spec.commandLine(), "--yes says that it is meant");
+            throw new ParameterException(spec.commandLine(), "Dropping a collection cannot be undone; pass --yes to confirm");
         }
         int done = with(options, client -> client.dropCollection(name));
-        spec.commandLine().getOut().println("dropped " + name);
+        spec.commandLine().getOut().println("Dropped collection " + name);
         return done;
     }
 
-    /** Metrics as people type them. */
+    /** Values accepted by {@code --metric}. */
     enum MetricName {
         DOT(Metric.DOT),
         COSINE(Metric.COSINE),
@@ -165,7 +165,7 @@ final class CollectionCommand implements Runnable {
         }
     }
 
-    /** Asks the cluster, and shows the collections that it answers with. */
+    /** Runs a request and prints the collections that it returns. */
     private int show(
             ClientOptions options,
             OutputOptions output,
@@ -174,7 +174,7 @@ final class CollectionCommand implements Runnable {
         return with(options, client -> show(output, asked.apply(client), isList));
     }
 
-    /** Connects for one task. */
+    /** Connects, runs the task and closes the client. */
     private static int with(ClientOptions options, Consumer<GrapeClient> task) {
         try (GrapeClient client = options.connect()) {
             task.accept(client);

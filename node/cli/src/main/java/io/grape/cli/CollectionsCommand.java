@@ -10,14 +10,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code grape collections}: one line for each. */
+/** {@code grape collections}: shorthand for {@code grape collection list}. */
 @Command(
         name = "collections",
         mixinStandardHelpOptions = true,
-        description = "Lists the collections, as grape collection list does.")
+        description = "Lists all collections (same as 'collection list').")
 final class CollectionsCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin

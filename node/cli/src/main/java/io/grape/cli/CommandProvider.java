@@ -3,10 +3,10 @@ package io.grape.cli;
 import java.util.List;
 
 /**
- * A module above this one that brings commands of its own, found by {@link java.util.ServiceLoader}: the simulator and
- * the benchmarks know the node, and the node must not know them.
+ * Contributes subcommands from another module. Providers are discovered with {@link java.util.ServiceLoader}, so the
+ * CLI does not depend on the simulator or the benchmarks.
  */
 public interface CommandProvider {
-    /** Returns new picocli commands, each a class annotated with its name. */
+    /** Returns new instances of classes annotated with picocli's {@code Command}. */
     List<Object> commands();
 }

@@ -7,11 +7,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code grape completion}: a script that lets bash and zsh complete commands and options. */
+/** {@code grape completion}: generates a tab completion script for bash and zsh. */
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,
-        description = "Prints a script that completes commands and options in bash and zsh.",
+        description = "Prints a tab completion script for bash and zsh.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  source <(./grape completion)",
@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         })
 final class CompletionCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override

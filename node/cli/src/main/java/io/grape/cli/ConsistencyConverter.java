@@ -4,7 +4,7 @@ import io.grape.client.Consistency;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads {@code linearizable}, {@code local} or {@code at-least:INDEX}. */
+/** Parses a consistency level: {@code linearizable}, {@code local} or {@code at-least:INDEX}. */
 final class ConsistencyConverter implements ITypeConverter<Consistency> {
     private static final String AT_LEAST = "at-least:";
 
@@ -20,6 +20,6 @@ final class ConsistencyConverter implements ITypeConverter<Consistency> {
             long index = Long.parseLong(value.substring(AT_LEAST.length()));
             return new Consistency(Consistency.Kind.AT_LEAST_POSITION, index);
         }
-        throw new TypeConversionException("'" + value + "' is not linearizable, local or at-least:INDEX");
+        throw new TypeConversionException("expected linearizable, local or at-least:INDEX, but got '" + value + "'");
     }
 }

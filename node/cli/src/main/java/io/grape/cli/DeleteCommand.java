@@ -12,16 +12,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape delete}: removes points by id; an absent one is no error. */
+/** {@code grape delete}: deletes points by id. Ids that do not exist are ignored. */
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
-        description = "Removes points by id, all of them or none; an absent one is no error.",
+        description = {"Deletes points by id.", "Ids that do not exist are ignored. The deletion is atomic within each Raft group."},
         footerHeading = "%nExamples:%n",
         footer = "  grape delete --collection words 17 18 19")
 final class DeleteCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
@@ -33,10 +33,10 @@ final class DeleteCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Where they are")
+            description = "Collection name")
     private String collectionName = "";
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "Numbers or UUIDs", converter = PointIdConverter.class)
+    @Parameters(arity = "1..*", paramLabel = "ID", description = "Point ids: unsigned integers or UUIDs", converter = PointIdConverter.class)
     private UUID[] ids = {};
 
     @Override
@@ -52,7 +52,7 @@ final class DeleteCommand implements Callable<Integer> {
                     json.writeEndObject();
                 });
             } else {
-                spec.commandLine().getOut().println(done.changed() + " of " + ids.length + " removed");
+                spec.commandLine().getOut().println("Deleted " + done.changed() + " of " + ids.length + " points");
             }
         }
         return ExitCode.OK;

@@ -14,29 +14,31 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape demo}: exits with 0 only if nothing was lost and every neighbour is right. */
+/**
+ * {@code grape demo}: runs the demo. Exits with 0 only if no acknowledged write was lost and all exact search results
+ * are correct.
+ */
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
         description = {
-            "Starts a cluster on this machine, loads 20,000 word vectors, searches, kills the leader while writes are"
-                    + " going on, and reads every acknowledged write back from each node."
+            "Demonstrates search and failover on a local cluster.", "Starts a cluster, loads 20,000 word vectors, runs searches, kills the leader under write load, " + "and verifies that every node has every acknowledged write."
         })
 final class DemoCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "Number of processes. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
     private int nodes;
 
-    @Option(names = "--no-prompt", description = "Ask for nothing, even on a terminal")
+    @Option(names = "--no-prompt", description = "Skip the interactive search prompt")
     private boolean noPrompt;
 
-    @Option(names = "--keep", description = "Leave the cluster running and say how to talk to it")
+    @Option(names = "--keep", description = "Leave the cluster running and print how to connect to it")
     private boolean keep;
 
-    @Option(names = "--sync", defaultValue = "force", description = "force, async or none. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--sync", defaultValue = "force", description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}")
     private String syncPolicy = "force";
 
     @Option(names = "--words", paramLabel = "FILE", description = "Vector file to load instead of data/glove-20k.gvec")

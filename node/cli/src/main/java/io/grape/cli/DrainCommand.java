@@ -5,31 +5,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code grape node drain}: empties a node, so that it can be removed. */
+/** {@code grape node drain}: moves all data off a node so that it can be removed. */
 @Command(
         name = "drain",
         mixinStandardHelpOptions = true,
         description = {
-            "Moves all replicas of a node elsewhere and hands the shards of its group to others, and shows how far that is.",
-            "Ending this command does not end the drain.",
-            "Afterwards: grape node remove ID, then stop it."
+            "Moves all replicas and shards off a node so that it can be removed.",
+            "The drain continues in the background if this command is interrupted.",
+            "When it completes, run 'grape node remove ID' and stop the node."
         })
 final class DrainCommand extends ReplicaWish {
-    @Parameters(paramLabel = "ID", description = "The node")
+    @Parameters(paramLabel = "ID", description = "Id of the node to drain")
     private int nodeId;
 
-    @Option(names = "--cancel", description = "End the drain: the node may hold replicas again.")
+    @Option(names = "--cancel", description = "Cancel the drain and allow the node to host replicas again")
     private boolean cancel;
 
     @Override
     int ask(GrapeClient client) {
         if (cancel) {
             client.admin().cancelDrain(nodeId);
-            return tell(ExitCode.OK, "node " + nodeId + " is not drained any more");
+            return tell(ExitCode.OK, "Cancelled the drain of node " + nodeId);
         }
         client.admin().drain(nodeId);
         if (seconds() == 0) {
-            return tell(ExitCode.OK, "node " + nodeId + " is being drained; see: grape node list");
+            return tell(ExitCode.OK, "Draining node " + nodeId + ". Check progress with 'grape node list'.");
         }
         boolean done = follow(
                 client,
@@ -39,11 +39,9 @@ final class DrainCommand extends ReplicaWish {
         return done
                 ? tell(
                         ExitCode.OK,
-                        "node " + nodeId + " holds no replica: grape node remove " + nodeId + ", then stop it")
+                        "Node " + nodeId + " is drained. Run 'grape node remove " + nodeId + "', then stop the node.")
                 : tell(
                         ExitCode.UNAVAILABLE,
-                        "node " + nodeId + " still holds replicas, or its group shards; the drain goes on, unless"
-                                + " rebalancing is paused"
-                                + ReplicaProgress.waiting(client.admin().placement(), nodeId));
+                        "Timed out waiting for node " + nodeId + " to drain. The drain continues unless rebalancing is paused. Remaining groups:" + ReplicaProgress.waiting(client.admin().placement(), nodeId));
     }
 }

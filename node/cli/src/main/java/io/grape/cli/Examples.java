@@ -5,7 +5,10 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Examples for the help of commands that bring none of their own; a test holds that each command has some and that they parse. */
+/**
+ * Usage examples for commands that do not declare their own. A test checks that every command has examples and that
+ * they parse.
+ */
 final class Examples {
     private static final Map<String, List<String>> BY_COMMAND = Map.ofEntries(
             Map.entry("grape", List.of("grape serve", "grape status --help", "grape demo --nodes 3")),
@@ -29,7 +32,7 @@ final class Examples {
             Map.entry("grape rebalance resume", List.of("grape rebalance resume")),
             Map.entry("grape rebalance status", List.of("grape rebalance status")),
             Map.entry("grape rebalance move", List.of("grape rebalance move --shard 17 --to 2")),
-            Map.entry("grape rebalance give-up", List.of("grape rebalance give-up --shard 17")),
+            Map.entry("grape rebalance abort", List.of("grape rebalance abort --shard 17")),
             Map.entry("grape journal", List.of("grape journal inspect /var/lib/grape")),
             Map.entry("grape journal inspect", List.of("grape journal inspect /var/lib/grape")),
             Map.entry("grape journal verify", List.of("grape journal verify /var/lib/grape")),
@@ -70,7 +73,7 @@ final class Examples {
 
     private Examples() {}
 
-    /** Gives examples to a command and to those below it, where they bring none. */
+    /** Adds examples to the help of a command and, recursively, its subcommands. Existing footers are kept. */
     static void addTo(CommandLine command) {
         UsageMessageSpec usage = command.getCommandSpec().usageMessage();
         List<String> lines = BY_COMMAND.get(command.getCommandSpec().qualifiedName());

@@ -2,30 +2,28 @@ package io.grape.cli;
 
 import io.grape.codecs.sbe.ErrorCode;
 
-/**
- * How {@code grape} ends. The numbers above 63 are those of {@code sysexits.h}; they never change.
- */
+/** Exit codes of the {@code grape} command. The values are stable; those above 63 follow {@code sysexits.h}. */
 public final class ExitCode {
-    /** Done. */
+    /** Success. */
     public static final int OK = 0;
-    /** It ran, and what it was to prove does not hold: a write is lost, or neighbours differ. */
+    /** A check failed: for example, a point was not found or a checksum did not match. */
     public static final int CHECK_FAILED = 1;
-    /** The command line is wrong. */
+    /** The command-line arguments are invalid. */
     public static final int USAGE = 2;
-    /** The cluster refused the request; the message begins with the code. */
+    /** The cluster rejected the request. The error message includes the error code. */
     public static final int REFUSED = 3;
-    /** No node answered in time, no leader could be elected, or no JDK 25 was found. */
+    /** The request timed out, no leader is available, or JDK 25 was not found. */
     public static final int UNAVAILABLE = 69;
-    /** A defect in Grape. */
+    /** An internal error, which indicates a bug in Grape. */
     public static final int DEFECT = 70;
-    /** A disk, file, port or driver failed. */
+    /** An I/O error involving a disk, file, port or the media driver. */
     public static final int FAULT = 74;
-    /** The configuration, or the data directory that it names, is not acceptable. */
+    /** The configuration is invalid, or the data directory is incompatible with it. */
     public static final int CONFIGURATION = 78;
 
     private ExitCode() {}
 
-    /** Returns how a command ends that failed with this code. */
+    /** Maps an error code to an exit code. */
     public static int of(ErrorCode code) {
         return switch (code) {
             case OK -> OK;

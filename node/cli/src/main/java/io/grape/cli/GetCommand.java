@@ -18,11 +18,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code grape get}: points by id; exits with 1 if one is absent. */
+/** {@code grape get}: retrieves points by id. Exits with 1 if any point is not found. */
 @Command(
         name = "get",
         mixinStandardHelpOptions = true,
-        description = "Reads points by id.",
+        description = {"Retrieves points by id.", "Exits with 1 if any point is not found."},
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape get --collection words 17 18 --vectors",
@@ -30,7 +30,7 @@ import tools.jackson.core.JsonGenerator;
         })
 final class GetCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
@@ -42,20 +42,20 @@ final class GetCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Where to look")
+            description = "Collection name")
     private String collectionName = "";
 
-    @Option(names = "--vectors", description = "Show the components too")
+    @Option(names = "--vectors", description = "Include vectors in the output")
     private boolean withVectors;
 
     @Option(
             names = "--consistency",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
-            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
     private Consistency consistency = Consistency.LINEARIZABLE;
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "Numbers or UUIDs", converter = PointIdConverter.class)
+    @Parameters(arity = "1..*", paramLabel = "ID", description = "Point ids: unsigned integers or UUIDs", converter = PointIdConverter.class)
     private UUID[] ids = {};
 
     @Override
@@ -103,7 +103,7 @@ final class GetCommand implements Callable<Integer> {
     private String describe(StoredPoint point) {
         String id = PointIds.text(point.idMost(), point.idLeast());
         if (!point.isPresent()) {
-            return id + "  absent";
+            return id + "  not found";
         }
         String vector = withVectors ? "  " + Arrays.toString(point.vector()) : "";
         return id + "  version " + point.version() + "  " + Payloads.text(point.payload()) + vector;

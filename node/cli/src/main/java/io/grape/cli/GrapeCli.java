@@ -20,13 +20,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The program: {@code grape <command>}.
+ * Entry point of the {@code grape} command. Parses arguments, runs the subcommand and maps failures to an
+ * {@link ExitCode}.
  */
 @Command(
         name = "grape",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
-        description = "A replicated, sharded vector store for the JVM.",
+        description = "A replicated, sharded vector database.",
         subcommands = {
             ServeCommand.class,
             DemoCommand.class,
@@ -52,23 +53,23 @@ import picocli.CommandLine.Spec;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:done",
-            " 1:it ran, and what it was to prove does not hold",
-            " 2:the command line is wrong",
-            " 3:the cluster refused the request",
-            "69:no node answered in time, or no JDK 25 was found",
-            "70:a defect in Grape",
-            "74:a disk, file, port or driver failed",
-            "78:the configuration or the data directory is not acceptable"
+            " 0:Success",
+            " 1:A check failed, or a requested item was not found",
+            " 2:Invalid command-line arguments",
+            " 3:The cluster rejected the request",
+            "69:Cluster unavailable, or JDK 25 not found",
+            "70:Internal error",
+            "74:I/O error (disk, file, port or media driver)",
+            "78:Invalid configuration or incompatible data directory"
         })
 public final class GrapeCli implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(GrapeCli.class);
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    /** Runs one command and ends the process with its exit code. */
+    /** Runs a command and exits the JVM with its exit code. */
     public static void main(String... args) {
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
@@ -80,7 +81,7 @@ public final class GrapeCli implements Runnable {
         if (isPlainServe(args)) {
             return serve(Path.of(args[2]), out, err);
         }
-        // A node that starts does not wait for the reading of a dozen other commands.
+        // For serve, skip building the other commands to reduce startup time.
         boolean serves = args.length > 0 && args[0].equals(ServeCommand.NAME);
         return (serves ? new CommandLine(new ServeOnly()) : allCommands())
                 .setOut(out)
@@ -91,7 +92,10 @@ public final class GrapeCli implements Runnable {
                 .execute(args);
     }
 
-    /** {@code serve --config FILE} says all by itself: to have it parsed would take a node a tenth of its start. */
+    /**
+     * Returns whether the arguments are exactly {@code serve --config FILE}. That form bypasses picocli to reduce
+     * startup time.
+     */
     private static boolean isPlainServe(String... args) {
         return args.length == 3
                 && args[0].equals(ServeCommand.NAME)
@@ -107,7 +111,7 @@ public final class GrapeCli implements Runnable {
         }
     }
 
-    /** Returns the program with all its commands, those of other modules that are there too. */
+    /** Returns the full command tree, including the commands of every {@link CommandProvider} on the class path. */
     public static CommandLine allCommands() {
         CommandLine program = new CommandLine(new GrapeCli());
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
@@ -117,14 +121,14 @@ public final class GrapeCli implements Runnable {
         return program;
     }
 
-    /** The program when the command is known to be {@code serve}. */
+    /** Root command with {@code serve} as its only subcommand. */
     @Command(name = "grape", subcommands = ServeCommand.class)
     static final class ServeOnly {}
 
-    /** Without a command there is nothing to do. */
+    /** Reports a usage error. Called when no subcommand is given. */
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name a command");
+        throw new ParameterException(spec.commandLine(), "Missing command");
     }
 
     private static int report(Exception failure, PrintWriter err) {
@@ -139,18 +143,18 @@ public final class GrapeCli implements Runnable {
             }
             default -> {
                 err.println(
-                        "grape: " + ErrorCode.INTERNAL + ": a defect in Grape; please report it with the text below");
-                LOG.error("command failed", failure);
+                        "grape: " + ErrorCode.INTERNAL + ": unexpected error; please report this bug and include the stack trace below");
+                LOG.error("Command failed", failure);
                 yield ExitCode.DEFECT;
             }
         };
     }
 
-    /** Some exceptions name the file only, and leave the reason to the name of their class. */
+    /** Describes an I/O error, adding the reason for exceptions whose message is only a file name. */
     private static String text(IOException fault) {
         return switch (fault) {
-            case NoSuchFileException missing -> missing.getFile() + ": there is no such file";
-            case AccessDeniedException denied -> denied.getFile() + ": access is denied";
+            case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
             default -> fault.toString();
         };
     }

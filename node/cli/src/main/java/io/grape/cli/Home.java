@@ -2,11 +2,11 @@ package io.grape.cli;
 
 import java.nio.file.Path;
 
-/** Where Grape is installed: the launcher passes it as the system property {@code grape.home}. */
+/** Locates the installation and work directories, which the launcher passes as system properties. */
 final class Home {
     private Home() {}
 
-    /** Returns the directory, absolute; without the launcher it is the working directory. */
+    /** Returns the absolute installation directory, or the current directory if {@code grape.home} is not set. */
     static Path directory() {
         return Path.of(System.getProperty("grape.home", ".")).toAbsolutePath().normalize();
     }

@@ -34,13 +34,13 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** {@code grape ingest}: a file of vectors into a collection; exits with 1 if a row could not be used. */
+/** {@code grape ingest}: imports vectors from a file into a collection. Exits with 1 if any row was rejected. */
 @Command(
         name = "ingest",
         mixinStandardHelpOptions = true,
         description = {
-            "Takes a file of vectors into a collection: .fvecs, .bvecs, .ivecs, .npy, .csv, .tsv, .jsonl, .parquet, .gvec or .hdf5.",
-            "After a kill or a failure the same command goes on where it was: nothing is missing, nothing is written twice."
+            "Imports vectors from a file into a collection.", "Supported formats: .fvecs, .bvecs, .ivecs, .npy, .csv, .tsv, .jsonl, .parquet, .gvec and .hdf5.",
+            "If an import is interrupted, run the same command again to resume it " + "without losing or duplicating rows."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -51,85 +51,85 @@ final class IngestCommand implements Callable<Integer> {
     private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(1);
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Parameters(paramLabel = "FILE", description = "The file")
+    @Parameters(paramLabel = "FILE", description = "File to import")
     private Path file = Path.of("");
 
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Where to")
+            description = "Destination collection")
     private String collection = "";
 
-    @Option(names = "--create", description = "Make the collection if there is none")
+    @Option(names = "--create", description = "Create the collection if it does not exist")
     private boolean create;
 
     @Option(
             names = "--metric",
             defaultValue = "cosine",
-            description = "Of a collection that is made: dot, cosine or euclidean. Default: ${DEFAULT-VALUE}")
+            description = "Distance metric for a new collection: dot, cosine or euclidean. Default: ${DEFAULT-VALUE}")
     private Metric metric = Metric.COSINE;
 
-    @ArgGroup(exclusive = false, heading = "How the file is read:%n")
+    @ArgGroup(exclusive = false, heading = "%nInput options:%n")
     private Reading reading = new Reading();
 
-    @ArgGroup(exclusive = false, heading = "How fast:%n")
+    @ArgGroup(exclusive = false, heading = "%nThroughput options:%n")
     private Speed speed = new Speed();
 
-    @ArgGroup(exclusive = false, heading = "Going on, and what comes out:%n")
+    @ArgGroup(exclusive = false, heading = "%nResume and output options:%n")
     private Outcome outcome = new Outcome();
 
-    /** How the file is read. */
+    /** Options for parsing the input file. */
     static final class Reading {
-        @Option(names = "--format", description = "${COMPLETION-CANDIDATES}. Default: found out by content and name")
+        @Option(names = "--format", description = "File format: ${COMPLETION-CANDIDATES}. Default: detected from content and extension")
         private @Nullable InputFormat format;
 
         @Option(
                 names = "--id-column",
                 paramLabel = "NAME",
                 description =
-                        "Column or field of the ids, or the column's number from 1. Default: id, else the row's number")
+                        "Name or 1-based number of the id column. Default: 'id' if present, otherwise the row number")
         private @Nullable String idColumn;
 
         @Option(
                 names = "--vector-column",
                 paramLabel = "NAME",
                 description =
-                        "Column or field that holds the whole vector. Default: vector in JSON, all other columns in CSV")
+                        "Column or field that contains the vector. " + "Default: 'vector' for JSONL and Parquet, all remaining columns for CSV")
         private @Nullable String vectorColumn;
 
         @Option(
                 names = "--payload-column",
                 paramLabel = "NAME",
-                description = "Column or field of the payloads. Default: payload in JSON, none in CSV")
+                description = "Column or field that contains the payload. " + "Default: 'payload' for JSONL and Parquet, none for CSV")
         private @Nullable String payloadColumn;
 
         @Option(
                 names = "--dataset",
                 paramLabel = "PATH",
-                description = "Data set of an HDF5 file. Default: train, or the only one")
+                description = "HDF5 dataset to read. Default: 'train', or the file's only dataset")
         private @Nullable String dataset;
 
         @Option(
                 names = "--first-id",
                 defaultValue = "0",
-                description = "Id of the first row where rows have none. Default: ${DEFAULT-VALUE}")
+                description = "First id to assign when the file has no ids. Default: ${DEFAULT-VALUE}")
         private long firstId;
     }
 
-    /** How fast. */
+    /** Options for batching and rate limiting. */
     static final class Speed {
         @Option(
                 names = "--batch",
                 paramLabel = "POINTS",
                 defaultValue = "1024",
                 description =
-                        "Most points of one write; the node's message limit may make it smaller. Default: ${DEFAULT-VALUE}")
+                        "Maximum points per write, subject to the server's message size limit. " + "Default: ${DEFAULT-VALUE}")
         private int batch = 1024;
 
         @Option(
@@ -137,10 +137,10 @@ final class IngestCommand implements Callable<Integer> {
                 paramLabel = "WRITES",
                 defaultValue = "16",
                 description =
-                        "Writes without an answer, 1 to 128, at least one for each group. Default: ${DEFAULT-VALUE}")
+                        "Maximum concurrent writes, 1 to 128; at least one per Raft group is used. " + "Default: ${DEFAULT-VALUE}")
         private int inFlight = 16;
 
-        @Option(names = "--max-rate", paramLabel = "POINTS", description = "Points a second. Default: no limit")
+        @Option(names = "--max-rate", paramLabel = "POINTS", description = "Maximum points per second. Default: no limit")
         private @Nullable Double maxRate;
 
         @Option(
@@ -148,42 +148,42 @@ final class IngestCommand implements Callable<Integer> {
                 paramLabel = "TIME",
                 converter = TimeConverter.class,
                 description =
-                        "Search all the while, and write more slowly when the 99th percentile is above this: 500us, 2ms, 1s")
+                        "Run probe searches and throttle the import when their p99 latency exceeds this value, " + "such as 500us, 2ms or 1s")
         private @Nullable Duration maxSearchP99;
 
         @Option(
-                names = "--patience",
+                names = "--stall-timeout",
                 paramLabel = "SECONDS",
                 defaultValue = "60",
-                description = "How long to wait for any answer before giving up. Default: ${DEFAULT-VALUE}")
+                description = "Fail if the import makes no progress for this long. Default: ${DEFAULT-VALUE}")
         private int patienceSeconds = 60;
     }
 
-    /** Going on, and what comes out. */
+    /** Options for resuming and for reporting results. */
     static final class Outcome {
-        @Option(names = "--resume", description = "Refuse to begin anew: there must be a run to go on with")
+        @Option(names = "--resume", description = "Resume an interrupted import; fail if there is none")
         private boolean resume;
 
-        @Option(names = "--restart", description = "Forget an earlier run and write everything anew")
+        @Option(names = "--restart", description = "Discard saved progress and import from the first row")
         private boolean restart;
 
         @Option(
                 names = "--state",
                 paramLabel = "FILE",
-                description = "How far the run is. Default: FILE.COLLECTION.ingest")
+                description = "File that records progress. Default: FILE.COLLECTION.ingest")
         private @Nullable Path state;
 
         @Option(
                 names = "--rejects",
                 paramLabel = "FILE",
-                description = "Takes the rows that cannot be used. Default: FILE.COLLECTION.rejects.jsonl")
+                description = "File that lists rejected rows. Default: FILE.COLLECTION.rejects.jsonl")
         private @Nullable Path rejects;
 
-        @Option(names = "--json", description = "Print the outcome as JSON")
+        @Option(names = "--json", description = "Print the result as JSON")
         private boolean json;
     }
 
-    /** Reads 500us, 2ms, 1.5s. */
+    /** Parses durations such as {@code 500us}, {@code 2ms} and {@code 1.5s}. */
     static final class TimeConverter implements ITypeConverter<Duration> {
         private static final Pattern FORM = Pattern.compile("(\\d+(?:\\.\\d+)?)(us|ms|s)");
 
@@ -191,7 +191,7 @@ final class IngestCommand implements Callable<Integer> {
         public Duration convert(String text) {
             Matcher matcher = FORM.matcher(text);
             if (!matcher.matches()) {
-                throw new TypeConversionException("'" + text + "' is not a time like 500us, 2ms or 1s");
+                throw new TypeConversionException("expected a duration such as 500us, 2ms or 1s, but got '" + text + "'");
             }
             double unitNs = switch (matcher.group(2)) {
                 case "us" -> 1e3;
@@ -205,7 +205,7 @@ final class IngestCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (outcome.resume && outcome.restart) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--resume and --restart exclude each other");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive");
         }
         IngestSettings settings = new IngestSettings(
                 speed.inFlight,
@@ -251,7 +251,7 @@ final class IngestCommand implements Callable<Integer> {
         StringBuilder text = new StringBuilder(200);
         text.append(String.format(
                 Locale.ROOT,
-                "%,d points of %,d rows are in '%s'; this run wrote %,d in %.1f s, %,.0f/s",
+                "Imported %,d of %,d rows into '%s' (this run: %,d points in %.1f s, %,.0f points/s)",
                 result.points(),
                 result.rows(),
                 collection,
@@ -259,17 +259,17 @@ final class IngestCommand implements Callable<Integer> {
                 result.elapsedNs() / 1e9,
                 result.pointsPerSecond()));
         if (result.resumedFromRow() > 0) {
-            text.append(String.format(Locale.ROOT, "%nIt went on from row %,d", result.resumedFromRow()));
+            text.append(String.format(Locale.ROOT, "%nResumed from row %,d", result.resumedFromRow()));
         }
         if (result.lastP99Ns() > 0) {
             text.append(String.format(
                     Locale.ROOT,
-                    "%nSearches took %.2f ms at the 99th percentile in the last second",
+                    "%nSearch p99 latency in the last second: %.2f ms",
                     result.lastP99Ns() / 1e6));
         }
         if (result.rejected() > 0) {
             text.append(String.format(
-                    Locale.ROOT, "%n%,d rows could not be used; %s says why", result.rejected(), settings.rejects()));
+                    Locale.ROOT, "%nRejected %,d rows; see %s for details", result.rejected(), settings.rejects()));
         }
         return text.toString();
     }

@@ -11,23 +11,23 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape journal}: looks at a node's journal without changing a byte of it. */
+/** {@code grape journal}: inspects and verifies a node's journal without modifying it. */
 @Command(
         name = "journal",
         mixinStandardHelpOptions = true,
-        description = "Shows and checks a journal; changes nothing, so it may be used beside a running node.")
+        description = {"Inspects and verifies a node's journal (write-ahead log).", "Read-only, and safe to use while the node is running."})
 final class JournalCommand implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name what to do with the journal: inspect or verify");
+        throw new ParameterException(spec.commandLine(), "Missing subcommand: inspect or verify");
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Shows segments, groups and problems.")
-    int inspect(@Parameters(paramLabel = "PATH", description = "Data directory of a node, or a journal") Path path)
+    @Command(mixinStandardHelpOptions = true, description = "Lists the journal's segments and groups, and any problems found.")
+    int inspect(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
         print(JournalInspector.inspect(journal(path)));
         return ExitCode.OK;
@@ -35,8 +35,8 @@ final class JournalCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Checks every checksum; exit code 1 if something that was acknowledged may be damaged.")
-    int verify(@Parameters(paramLabel = "PATH", description = "Data directory of a node, or a journal") Path path)
+            description = "Verifies all checksums. Exits with 1 if acknowledged data may be corrupt.")
+    int verify(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
         JournalReport report = JournalInspector.inspect(journal(path));
         print(report);

@@ -21,13 +21,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape keys}: the file of API keys that {@code security.keys-file} names. */
+/** {@code grape keys}: manages the API key file configured by {@code security.keys-file}. */
 @Command(
         name = "keys",
         mixinStandardHelpOptions = true,
         description = {
-            "Adds, lists and removes API keys of clients in the file that security.keys-file names.",
-            "A running node takes a changed file in within two seconds. Copy the file to every node."
+            "Manages client API keys.",
+            "Keys are stored in the file configured by security.keys-file; copy it to every node. " + "A running node reloads the file within two seconds of a change."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,29 +37,29 @@ import picocli.CommandLine.Spec;
         })
 final class KeysCommand implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name what to do: add, list or remove");
+        throw new ParameterException(spec.commandLine(), "Missing subcommand: add, list or remove");
     }
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Makes a key and prints it, once: the file holds a hash of it only.")
+            description = "Generates an API key and prints it. Only a hash is stored, so it cannot be shown again.")
     int add(
-            @Parameters(paramLabel = "NAME", description = "1 to 32 of a-z, 0-9 and -") String name,
-            @Option(names = "--role", required = true, description = "read, write or admin") Role role,
-            @Option(names = "--file", required = true, paramLabel = "FILE", description = "Of keys") Path file)
+            @Parameters(paramLabel = "NAME", description = "Key name: 1 to 32 characters from a-z, 0-9 and -") String name,
+            @Option(names = "--role", required = true, description = "Role to grant: read, write or admin") Role role,
+            @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file; created if it does not exist") Path file)
             throws IOException {
         List<ApiKey> keys = new ArrayList<>(Files.exists(file) ? KeyFile.read(file) : List.of());
         if (!ApiKey.isName(name)) {
-            throw new ParameterException(spec.commandLine(), "'" + name + "' is not 1 to 32 of a-z, 0-9 and -");
+            throw new ParameterException(spec.commandLine(), "Invalid key name '" + name + "': use 1 to 32 characters from a-z, 0-9 and -");
         }
         if (keys.stream().anyMatch(key -> key.name().equals(name))) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, file + " has a key '" + name + "': remove it first");
+                    ErrorCode.INVALID_CONFIGURATION, "key '" + name + "' already exists in " + file + "; remove it first or choose another name");
         }
         ApiKey.Made made = ApiKey.make(name, role, new SecureRandom());
         keys.add(made.key());
@@ -70,9 +70,9 @@ final class KeysCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Shows names and roles.")
+    @Command(mixinStandardHelpOptions = true, description = "Lists key names and roles.")
     int list(
-            @Option(names = "--file", required = true, paramLabel = "FILE", description = "Of keys") Path file,
+            @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file,
             @Mixin OutputOptions output) {
         List<ApiKey> keys = KeyFile.read(file);
         PrintWriter out = spec.commandLine().getOut();
@@ -95,18 +95,18 @@ final class KeysCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Removes a key; its sessions end within two seconds.")
+    @Command(mixinStandardHelpOptions = true, description = "Revokes a key. Sessions that use it are closed within two seconds.")
     int remove(
-            @Parameters(paramLabel = "NAME", description = "Of the key") String name,
-            @Option(names = "--file", required = true, paramLabel = "FILE", description = "Of keys") Path file)
+            @Parameters(paramLabel = "NAME", description = "Key name") String name,
+            @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file)
             throws IOException {
         List<ApiKey> keys = new ArrayList<>(KeyFile.read(file));
         if (!keys.removeIf(key -> key.name().equals(name))) {
-            spec.commandLine().getErr().println("grape: " + file + " has no key '" + name + "'");
+            spec.commandLine().getErr().println("grape: key '" + name + "' not found in " + file);
             return ExitCode.CHECK_FAILED;
         }
         KeyFile.write(file, keys);
-        spec.commandLine().getOut().println("removed " + name);
+        spec.commandLine().getOut().println("Removed key " + name);
         return ExitCode.OK;
     }
 }

@@ -4,22 +4,22 @@ import io.grape.client.GrapeClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code grape node move-replica}: one replica of a group goes from one node to another. */
+/** {@code grape node move-replica}: moves one replica of a group to another node. */
 @Command(
         name = "move-replica",
         mixinStandardHelpOptions = true,
         description = {
-            "Moves one replica of a group to another node: learner, snapshot, caught up, voter; then the old one leaves.",
-            "From then on the group stays where it is, as long as its nodes do."
+            "Moves one replica of a Raft group to another node.",
+            "The new replica catches up as a learner and is promoted to voter before the old one is removed. " + "The group is then pinned to its nodes for as long as they remain in the cluster."
         })
 final class MoveReplicaCommand extends ReplicaWish {
-    @Parameters(index = "0", paramLabel = "GROUP", description = "A group that holds points")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "Data group id")
     private int groupId;
 
-    @Parameters(index = "1", paramLabel = "FROM", description = "Node that it leaves")
+    @Parameters(index = "1", paramLabel = "FROM", description = "Source node id")
     private int from;
 
-    @Parameters(index = "2", paramLabel = "TO", description = "Node that it comes to")
+    @Parameters(index = "2", paramLabel = "TO", description = "Destination node id")
     private int to;
 
     @Override
@@ -31,9 +31,9 @@ final class MoveReplicaCommand extends ReplicaWish {
                         && !ReplicaProgress.votes(placement, groupId, from)
                         && ReplicaProgress.isSettled(placement, groupId),
                 placement -> ReplicaProgress.isSettled(placement, groupId) ? 0 : 1);
-        String instead = " node " + to + " instead of node " + from;
+        String instead = " from node " + from + " to node " + to;
         return done
-                ? tell(ExitCode.OK, "group " + groupId + " stands on" + instead)
-                : tell(unfinished(), "group " + groupId + " comes to" + instead + "; see: grape node list");
+                ? tell(ExitCode.OK, "Moved replica of group " + groupId + instead)
+                : tell(unfinished(), "Moving replica of group " + groupId + instead + ". Check progress with 'grape node list'.");
     }
 }

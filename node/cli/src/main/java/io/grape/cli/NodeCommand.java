@@ -14,52 +14,52 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape node}: lets nodes join and leave, and lists them. */
+/** {@code grape node}: adds, removes and lists cluster nodes. */
 @Command(
         name = "node",
         mixinStandardHelpOptions = true,
-        description = "Lets a node join the cluster or leave it, moves replicas between nodes, and lists the nodes.",
+        description = "Manages cluster membership and replica placement.",
         subcommands = {DrainCommand.class, ReplaceCommand.class, MoveReplicaCommand.class})
 final class NodeCommand implements Runnable {
     private static final int LEAVE_SECONDS = 30;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Name what to do: add, drain, remove, replace, move-replica or list");
+                spec.commandLine(), "Missing subcommand: add, drain, remove, replace, move-replica or list");
     }
 
     @Command(
             mixinStandardHelpOptions = true,
             description = {
-                "Lets a node join: once it has caught up it is given replicas, and a group of its own.",
-                "Start it with the first members and itself, marked 'joining: true', in cluster.members."
+                "Adds a node to the cluster.",
+                "In the new node's cluster.members, list the initial members and the node itself with 'joining: true'. " + "Once it has caught up, it is assigned replicas and a new Raft group."
             })
     int add(
             @Mixin ClientOptions options,
-            @Parameters(paramLabel = "ID", description = "A number that no node of the cluster ever had") int nodeId,
-            @Parameters(paramLabel = "HOST:PORT", description = "Where it listens") String endpoint) {
+            @Parameters(paramLabel = "ID", description = "Id of the new node; ids cannot be reused") int nodeId,
+            @Parameters(paramLabel = "HOST:PORT", description = "Address that the new node listens on") String endpoint) {
         try (GrapeClient client = options.connect()) {
             client.admin().addNode(nodeId, endpoint);
         }
-        spec.commandLine().getOut().println("node " + nodeId + " joins at " + endpoint + "; see: grape node list");
+        spec.commandLine().getOut().println("Node " + nodeId + " is joining at " + endpoint + ". Check progress with 'grape node list'.");
         return ExitCode.OK;
     }
 
     @Command(
             mixinStandardHelpOptions = true,
             description = {
-                "Lets a node leave that was drained; stop it afterwards.",
-                "With --force it leaves whatever it holds, for a node that does not come back."
+                "Removes a drained node from the cluster.",
+                "Stop the node afterwards. Use --force for a node that has failed permanently."
             })
     int remove(
             @Mixin ClientOptions options,
-            @Parameters(paramLabel = "ID", description = "The node") int nodeId,
-            @Option(names = "--force", description = "Even if it holds replicas") boolean force) {
+            @Parameters(paramLabel = "ID", description = "Id of the node to remove") int nodeId,
+            @Option(names = "--force", description = "Remove the node even if it still hosts replicas") boolean force) {
         try (GrapeClient client = options.connect()) {
             if (force) {
                 client.admin().forceRemoveNode(nodeId);
@@ -68,15 +68,15 @@ final class NodeCommand implements Runnable {
                 client.admin().removeNode(nodeId);
             }
             boolean left = ReplicaProgress.awaitLeft(client, nodeId, LEAVE_SECONDS);
-            String then = left ? " has left: stop it" : " leaves; stop it once grape node list shows no trace of it";
-            spec.commandLine().getOut().println("node " + nodeId + then);
+            String then = left ? " was removed and can now be stopped." : " is still being removed. Stop it once it no longer appears in 'grape node list'.";
+            spec.commandLine().getOut().println("Node " + nodeId + then);
             return left ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }
     }
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Shows on which nodes each group stands, and how far each node is in it.")
+            description = "Lists replica placement and each node's replication progress.")
     int list(@Mixin ClientOptions options) {
         PrintWriter out = spec.commandLine().getOut();
         int exitCode = ExitCode.OK;
@@ -90,7 +90,7 @@ final class NodeCommand implements Runnable {
                         print(out, client.node(nodeId).statusAsync(groupId).join());
                     }
                 } catch (GrapeException | CompletionException unreachable) {
-                    out.println("  does not answer: " + unreachable.getMessage());
+                    out.println("  unreachable: " + unreachable.getMessage());
                     exitCode = ExitCode.UNAVAILABLE;
                 }
             }
@@ -104,7 +104,7 @@ final class NodeCommand implements Runnable {
                 Locale.ROOT,
                 "  group %d: %s, applied %d of %d, %d points%n",
                 status.groupId(),
-                status.isLeader() ? "leads" : "follows node " + status.leaderNodeId(),
+                status.isLeader() ? "leader" : "follower of node " + status.leaderNodeId(),
                 status.appliedIndex(),
                 status.commitIndex(),
                 status.points());

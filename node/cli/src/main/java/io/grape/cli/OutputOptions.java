@@ -8,18 +8,18 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** The option of every command that prints data: a table for people, or JSON for scripts. */
+/** The {@code --json} option shared by commands that print data. */
 final class OutputOptions {
     private static final JsonFactory JSON = new JsonFactory();
 
-    @Option(names = "--json", description = "Print one JSON value for scripts instead of text for people")
+    @Option(names = "--json", description = "Print output as JSON")
     private boolean json;
 
     boolean isJson() {
         return json;
     }
 
-    /** Writes one JSON value on a line of its own. */
+    /** Prints one JSON value followed by a newline. */
     static void print(PrintWriter out, Consumer<JsonGenerator> value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = JSON.createGenerator(ObjectWriteContext.empty(), text)) {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** How an opaque payload is shown to people. */
+/** Formats opaque payloads for display. */
 final class Payloads {
     private Payloads() {}
 

@@ -6,7 +6,7 @@ import java.util.UUID;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads an id: a number from 0 to 2^64-1, which is the UUID whose upper half is zero, or a UUID. */
+/** Parses a point id: a UUID, or an unsigned 64-bit integer, which maps to the UUID whose upper half is zero. */
 final class PointIdConverter implements ITypeConverter<UUID> {
     @Override
     public UUID convert(String text) {

@@ -14,11 +14,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape rebalance}: who owns the shards, what a plan would move, and moving them. */
+/** {@code grape rebalance}: plans, runs and monitors shard migrations between groups. */
 @Command(
         name = "rebalance",
         mixinStandardHelpOptions = true,
-        description = "Shows which group owns how many shards, and moves shards between groups.",
+        description = "Rebalances shards across Raft groups.",
         subcommands = {
             RebalanceCommand.Status.class,
             RebalanceCommand.Planned.class,
@@ -37,10 +37,10 @@ import picocli.CommandLine.Spec;
 final class RebalanceCommand {
     private static final int METADATA = 0;
 
-    /** What every one of them about plans has. */
+    /** Base class for subcommands that send one request and print the resulting rebalance state. */
     abstract static class OfPlan implements Callable<Integer> {
         @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it before call
+        @SuppressWarnings("NullAway.Init") // injected by picocli
         private CommandSpec spec;
 
         @Mixin
@@ -72,13 +72,12 @@ final class RebalanceCommand {
         }
     }
 
-    /** Shows a plan. */
+    /** Prints a plan without executing it. */
     @Command(
             name = "plan",
             mixinStandardHelpOptions = true,
             description =
-                    "Shows which shards would be moved and why: deviations before and after, and the least that any"
-                            + " placement can reach. Moves nothing.")
+                    {"Previews a rebalance without moving any shards.", "Shows which shards would move and why, the imbalance before and after, and its lower bound."})
     static final class Planned extends OfPlan {
         @Override
         Rebalance ask(ShardAdmin shards) {
@@ -91,13 +90,13 @@ final class RebalanceCommand {
         }
     }
 
-    /** Carries a plan out. */
+    /** Starts executing a plan. */
     @Command(
             name = "run",
             mixinStandardHelpOptions = true,
-            description = "Carries out the plan that grape rebalance plan shows; the cluster goes on by itself.")
+            description = "Starts a rebalance in the background. Preview it with 'grape rebalance plan'.")
     static final class Run extends OfPlan {
-        @Option(names = "--dry-run", description = "Only show the plan.")
+        @Option(names = "--dry-run", description = "Show the plan without executing it")
         private boolean dryRun;
 
         @Override
@@ -109,16 +108,16 @@ final class RebalanceCommand {
         void print(PrintWriter out, Rebalance said, ShardAdmin shards) {
             RebalanceReport.plan(out, said);
             if (said.isRunning()) {
-                out.printf(Locale.ROOT, "run %d begins; see: grape rebalance status%n", said.runId());
+                out.printf(Locale.ROOT, "Started rebalance run %d. Check progress with 'grape rebalance status'.%n", said.runId());
             }
         }
     }
 
-    /** Pauses. */
+    /** Pauses rebalancing. */
     @Command(
             name = "pause",
             mixinStandardHelpOptions = true,
-            description = "Lets no further shard begin to move by a plan; moves that go on are finished.")
+            description = "Pauses rebalancing. Migrations already in progress run to completion.")
     static final class Pause extends OfPlan {
         @Override
         Rebalance ask(ShardAdmin shards) {
@@ -126,8 +125,8 @@ final class RebalanceCommand {
         }
     }
 
-    /** Goes on. */
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Goes on after a pause.")
+    /** Resumes rebalancing. */
+    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resumes a paused rebalance.")
     static final class Resume extends OfPlan {
         @Override
         Rebalance ask(ShardAdmin shards) {
@@ -135,11 +134,11 @@ final class RebalanceCommand {
         }
     }
 
-    /** Shows the table and the plan that runs. */
+    /** Prints the shard distribution and the progress of the current run. */
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Shows which group owns how many shards, and how the plan that runs is doing.")
+            description = "Shows shard counts per group and rebalance progress.")
     static final class Status extends OfPlan {
         @Override
         Rebalance ask(ShardAdmin shards) {
@@ -149,7 +148,7 @@ final class RebalanceCommand {
         @Override
         void print(PrintWriter out, Rebalance said, ShardAdmin shards) {
             ShardTable table = shards.table();
-            out.printf(Locale.ROOT, "%d shards, table of epoch %d%n", table.shardCount(), table.epoch());
+            out.printf(Locale.ROOT, "%d shards, shard table epoch %d%n", table.shardCount(), table.epoch());
             out.printf(Locale.ROOT, "%5s  %6s  %6s%n", "group", "shards", "leader");
             for (ShardGroup group : table.groups()) {
                 int owned = 0;
@@ -165,19 +164,19 @@ final class RebalanceCommand {
     }
 
     /** Moves one shard. */
-    @Command(name = "move", mixinStandardHelpOptions = true, description = "Begins to hand a shard to another group.")
+    @Command(name = "move", mixinStandardHelpOptions = true, description = "Starts migrating one shard to another group.")
     static final class Move implements Callable<Integer> {
         @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it before call
+        @SuppressWarnings("NullAway.Init") // injected by picocli
         private CommandSpec spec;
 
         @Mixin
         private final ClientOptions options = new ClientOptions();
 
-        @Option(names = "--shard", required = true, description = "Number of the shard.")
+        @Option(names = "--shard", required = true, description = "Shard to migrate")
         private int shard;
 
-        @Option(names = "--to", required = true, description = "Group that is to own it.")
+        @Option(names = "--to", required = true, description = "Destination group id")
         private int groupId;
 
         @Override
@@ -186,22 +185,22 @@ final class RebalanceCommand {
                 client.shards().move(shard, groupId);
             }
             PrintWriter out = spec.commandLine().getOut();
-            out.printf(Locale.ROOT, "shard %d moves to group %d; see: grape rebalance status%n", shard, groupId);
+            out.printf(Locale.ROOT, "Migrating shard %d to group %d. Check progress with 'grape rebalance status'.%n", shard, groupId);
             out.flush();
             return ExitCode.OK;
         }
     }
 
-    /** Gives a migration up. */
+    /** Aborts a migration. */
     @Command(
-            name = "give-up",
+            name = "abort",
             mixinStandardHelpOptions = true,
-            description = "Ends the migration of a shard, unless it is committed already.")
+            description = "Aborts a shard migration that has not yet committed.")
     static final class GiveUp implements Callable<Integer> {
         @Mixin
         private final ClientOptions options = new ClientOptions();
 
-        @Option(names = "--shard", required = true, description = "Number of the shard.")
+        @Option(names = "--shard", required = true, description = "Shard being migrated")
         private int shard;
 
         @Override

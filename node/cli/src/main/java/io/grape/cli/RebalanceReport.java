@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
-/** A plan on the screen or as JSON. Stateless. */
+/** Renders a rebalance plan and its progress as text or JSON. */
 final class RebalanceReport {
     private static final int BAR = 30;
     private static final int MOST_LINES = 20;
@@ -16,11 +16,11 @@ final class RebalanceReport {
 
     private RebalanceReport() {}
 
-    /** Prints a plan that is not being carried out. */
+    /** Prints a plan's explanation and its moves. */
     static void plan(PrintWriter out, Rebalance plan) {
         out.print(plan.text());
         if (plan.moves().isEmpty()) {
-            out.println("nothing is to be moved");
+            out.println("No shards need to move.");
         }
         plan.moves().stream().limit(MOST_LINES).forEach(move -> out.println(line(move)));
         more(out, plan);
@@ -29,7 +29,7 @@ final class RebalanceReport {
     private static void more(PrintWriter out, Rebalance plan) {
         if (plan.moves().size() > MOST_LINES) {
             out.printf(
-                    Locale.ROOT, "... and %d more; see --json%n", plan.moves().size() - MOST_LINES);
+                    Locale.ROOT, "... and %d more (use --json to list all)%n", plan.moves().size() - MOST_LINES);
         }
     }
 
@@ -44,25 +44,25 @@ final class RebalanceReport {
                 (double) move.bytes() / MIB);
     }
 
-    /** Prints how a plan is doing. */
+    /** Prints the progress of the current or most recent run. */
     static void status(PrintWriter out, Rebalance run) {
-        String mode = run.isAutomatic() ? "automatic" : "by hand";
+        String mode = run.isAutomatic() ? "automatic" : "manual";
         if (run.runId() == 0) {
-            out.printf("rebalancing (%s): nothing was ever planned%s%n", mode, run.isPaused() ? "; paused" : "");
+            out.printf("Rebalancing (%s): no runs yet%s%n", mode, run.isPaused() ? "; paused" : "");
             return;
         }
         int done = run.count(MoveState.DONE);
         int givenUp = run.count(MoveState.GIVEN_UP);
         out.printf(
                 Locale.ROOT,
-                "rebalancing (%s): run %d %s%s%n",
+                "Rebalancing (%s): run %d %s%s%n",
                 mode,
                 run.runId(),
-                run.isRunning() ? "goes on" : "has ended",
+                run.isRunning() ? "in progress" : "finished",
                 run.isPaused() ? ", paused" : "");
         out.printf(
                 Locale.ROOT,
-                "%s %d of %d shards, %.1f of %.1f MiB, %d moving (%d at a time), %d given up%s%n",
+                "%s %d of %d shards, %.1f of %.1f MiB, %d migrating (limit %d), %d aborted%s%n",
                 bar(done + givenUp, run.moves().size()),
                 done,
                 run.moves().size(),
@@ -73,7 +73,7 @@ final class RebalanceReport {
                 givenUp,
                 run.etaMs() < 0 ? "" : ", about " + text(Duration.ofMillis(run.etaMs())) + " left");
         if (run.underReplicated() > 0) {
-            out.printf(Locale.ROOT, "%d groups lack a replica: no shard begins to move%n", run.underReplicated());
+            out.printf(Locale.ROOT, "%d groups are under-replicated; new migrations are on hold%n", run.underReplicated());
         }
         run.moves().stream()
                 .filter(move -> move.state() == MoveState.MOVES)
@@ -96,7 +96,7 @@ final class RebalanceReport {
                         : seconds + " s";
     }
 
-    /** Writes the plan as an object. */
+    /** Writes the plan and its progress as a JSON object. */
     static void write(JsonGenerator json, Rebalance run) {
         json.writeStartObject();
         json.writeNumberProperty("run", run.runId());

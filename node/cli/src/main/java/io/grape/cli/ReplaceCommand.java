@@ -4,19 +4,19 @@ import io.grape.client.GrapeClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code grape node replace}: another node takes over everything of a node that stays down. */
+/** {@code grape node replace}: rebuilds the replicas of a permanently failed node on another node. */
 @Command(
         name = "replace",
         mixinStandardHelpOptions = true,
         description = {
-            "Moves all replicas of a node that is down to another one, without help of the first, and removes it.",
-            "Add the other node first, and start it. The first must not come back: its number is never used again."
+            "Rebuilds a failed node's replicas on another node and removes the failed node.",
+            "Add and start the replacement first. Do not restart the failed node; its id cannot be reused."
         })
 final class ReplaceCommand extends ReplicaWish {
-    @Parameters(index = "0", paramLabel = "DOWN", description = "The node that is down")
+    @Parameters(index = "0", paramLabel = "FAILED", description = "Id of the failed node")
     private int down;
 
-    @Parameters(index = "1", paramLabel = "NEW", description = "The node that takes its place")
+    @Parameters(index = "1", paramLabel = "NEW", description = "Id of the replacement node")
     private int with;
 
     @Override
@@ -29,12 +29,11 @@ final class ReplaceCommand extends ReplicaWish {
         if (!done) {
             return tell(
                     unfinished(),
-                    "node " + down + " is being replaced; once grape node list shows no replica of it:"
-                            + " grape node remove " + down);
+                    "Replacing node " + down + ". When 'grape node list' shows no replicas on it, run 'grape node remove " + down + "'.");
         }
         client.admin().removeNode(down);
         return ReplicaProgress.awaitLeft(client, down, seconds())
-                ? tell(ExitCode.OK, "node " + with + " has taken the place of node " + down + ", which is removed")
-                : tell(ExitCode.UNAVAILABLE, "node " + down + " holds no replica and has yet to leave group 0");
+                ? tell(ExitCode.OK, "Replaced node " + down + " with node " + with)
+                : tell(ExitCode.UNAVAILABLE, "Node " + down + " hosts no more replicas, but its removal from the metadata group is still pending.");
     }
 }

@@ -14,22 +14,22 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/** What commands show of replicas that move. */
+/** Prints replica placement and tracks the progress of replica moves. */
 final class ReplicaProgress {
     private static final int BAR = 30;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private ReplicaProgress() {}
 
-    /** Prints on which nodes each group stands. */
+    /** Prints the nodes that host each group. */
     static void print(PrintWriter out, ReplicaPlacement placement) {
-        out.println("group 0, the metadata: on " + text(placement.metadata()));
+        out.println("group 0 (metadata): replicas on " + text(placement.metadata()));
         placement.groups().forEach(group -> out.println(text(group)));
         placement.nodes().stream()
                 .filter(ReplicaPlacement.Node::isDraining)
                 .forEach(node -> out.printf(
                         Locale.ROOT,
-                        "node %d is drained or leaves: %d replicas left%n",
+                        "node %d is draining or leaving: %d replicas remaining%n",
                         node.nodeId(),
                         placement.groupsOf(node.nodeId()).size()));
     }
@@ -43,16 +43,16 @@ final class ReplicaProgress {
     private static String text(ReplicaPlacement.Group group) {
         return String.format(
                 Locale.ROOT,
-                "group %d of node %d: %s, %d shards, on %s%s",
+                "group %d (home node %d): %s, %d shards, replicas on %s%s",
                 group.groupId(),
                 group.home(),
                 group.phase().name().toLowerCase(Locale.ROOT),
                 group.shards(),
                 text(group.replicas()),
-                group.isPinned() ? ", placed by hand" : "");
+                group.isPinned() ? ", pinned" : "");
     }
 
-    /** Says what a node has yet to hand on, and whom each group waits for; a line each. */
+    /** Returns one line for each group that still prevents a node's drain from completing. */
     static String waiting(ReplicaPlacement placement, int nodeId) {
         return placement.groups().stream()
                 .filter(group -> group.names(nodeId)
@@ -64,16 +64,17 @@ final class ReplicaProgress {
     private static String text(ReplicaPlacement.Replica replica) {
         return switch (replica.role()) {
             case VOTER -> Integer.toString(replica.nodeId());
-            case LEARNER -> replica.nodeId() + " (catches up)";
-            case LEAVING -> replica.nodeId() + " (leaves)";
-            default -> replica.nodeId() + " (is to come)";
+            case LEARNER -> replica.nodeId() + " (learner)";
+            case LEAVING -> replica.nodeId() + " (leaving)";
+            default -> replica.nodeId() + " (pending)";
         };
     }
 
     /**
-     * Says what to do about a node that holds replicas, which group 0 does not let go.
+     * Checks that a node hosts no replicas. The metadata group enforces this too; checking here allows an error that
+     * suggests a command.
      *
-     * @throws GrapeException NODE_NOT_EMPTY, naming the command that helps
+     * @throws GrapeException with {@code NODE_NOT_EMPTY} if the node hosts a replica
      */
     static void requireEmpty(ReplicaPlacement placement, int nodeId) {
         List<Integer> held = placement.groupsOf(nodeId).stream()
@@ -82,18 +83,16 @@ final class ReplicaProgress {
         if (!held.isEmpty()) {
             throw new GrapeException(
                     ErrorCode.NODE_NOT_EMPTY,
-                    "node " + nodeId + " holds replicas of groups " + held
-                            + ": move them elsewhere first, with ./grape node" + " drain " + nodeId
-                            + ", or add --force if it does not come back");
+                    "node " + nodeId + " still hosts replicas of groups " + held + "; run 'grape node drain " + nodeId + "' first, or use --force if the node has failed permanently");
         }
     }
 
-    /** Returns the replicas of a node that another one has yet to take. */
+    /** Returns the number of replicas still on a node. */
     static int left(ReplicaPlacement placement, int nodeId) {
         return placement.groupsOf(nodeId).size();
     }
 
-    /** Returns the shards that groups own which retire with their node. */
+    /** Returns the number of shards still owned by the node's retiring home groups. */
     static int shardsLeft(ReplicaPlacement placement, int nodeId) {
         return placement.groups().stream()
                 .filter(group -> group.home() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING)
@@ -101,23 +100,26 @@ final class ReplicaProgress {
                 .sum();
     }
 
-    /** Returns whether the groups that were made for a node are parked, or stay because there is no other. */
+    /**
+     * Returns whether none of the node's home groups is still retiring. Each is either parked or kept because no
+     * other group exists.
+     */
     static boolean isParked(ReplicaPlacement placement, int nodeId) {
         return placement.groups().stream()
                 .noneMatch(group -> group.home() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING);
     }
 
-    /** Returns whether a group stands where it should. */
+    /** Returns whether a group has reached its target placement. */
     static boolean isSettled(ReplicaPlacement placement, int groupId) {
         return placement.groups().stream().allMatch(group -> group.groupId() != groupId || group.isSettled());
     }
 
     /**
-     * Shows a bar until nothing is left, or the time is over.
+     * Polls the placement and prints a progress bar until the operation completes or times out.
      *
-     * @param done whether it is over
-     * @param left what is counted down
-     * @return whether it came to its end
+     * @param done tests whether the operation is complete
+     * @param left computes the remaining units of work
+     * @return false on timeout
      */
     static boolean follow(
             PrintWriter out,
@@ -155,9 +157,9 @@ final class ReplicaProgress {
     }
 
     /**
-     * Waits until a node that was removed is no member of anything.
+     * Waits until a removed node is no longer a member of any group.
      *
-     * @return false if that took too long
+     * @return false on timeout
      */
     static boolean awaitLeft(GrapeClient client, int nodeId, long seconds) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -171,7 +173,7 @@ final class ReplicaProgress {
         return false;
     }
 
-    /** Returns whether a replica of a group votes on a node. */
+    /** Returns whether a node is a voter in a group. */
     static boolean votes(ReplicaPlacement placement, int groupId, int nodeId) {
         return placement.groups().stream()
                 .filter(group -> group.groupId() == groupId)

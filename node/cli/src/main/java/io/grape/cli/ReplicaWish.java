@@ -10,10 +10,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that asks the cluster for other places of replicas, and shows how far that is. */
+/** Base class for commands that change replica placement and optionally wait for the change to complete. */
 abstract class ReplicaWish implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
@@ -23,9 +23,9 @@ abstract class ReplicaWish implements Callable<Integer> {
     private final WaitOptions wait = new WaitOptions();
 
     /**
-     * Asks for it, and waits if that is wanted.
+     * Submits the request and, unless waiting is disabled, waits for it to complete.
      *
-     * @return exit code
+     * @return the exit code
      */
     abstract int ask(GrapeClient client);
 
@@ -36,21 +36,21 @@ abstract class ReplicaWish implements Callable<Integer> {
         }
     }
 
-    /** Returns for how long to look; 0 for not at all. */
+    /** Returns the wait timeout in seconds, or 0 if waiting is disabled. */
     final int seconds() {
         return wait.seconds();
     }
 
     /**
-     * Shows a bar until nothing is left, unless nobody wants to wait.
+     * Prints a progress bar until the operation completes.
      *
-     * @return whether it was seen to come to its end
+     * @return false on timeout, or if waiting is disabled
      */
     final boolean follow(GrapeClient client, Predicate<ReplicaPlacement> done, ToIntFunction<ReplicaPlacement> left) {
         return seconds() > 0 && ReplicaProgress.follow(out(), client, seconds(), done, left);
     }
 
-    /** Says something, and returns {@code code}. */
+    /** Prints a message and returns {@code code}. */
     final int tell(int code, String text) {
         PrintWriter out = out();
         out.println(text);
@@ -58,7 +58,10 @@ abstract class ReplicaWish implements Callable<Integer> {
         return code;
     }
 
-    /** Returns how a command ends that did not see the end of what it asked for. */
+    /**
+     * Returns the exit code for an operation that is still in progress, which is an error only if the command waited
+     * for it.
+     */
     final int unfinished() {
         return seconds() > 0 ? ExitCode.UNAVAILABLE : ExitCode.OK;
     }

@@ -13,49 +13,47 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape restore}: makes a data directory out of a backup. */
+/** {@code grape restore}: creates a data directory from a backup. */
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes a data directory out of a backup, and checks every block of it.",
-            "The directory has no identity and no journal: a node that starts on it begins a new life. Restore every "
-                    + "member of a cluster, or one with --as-single; never one member beside those that went on."
+            "Restores a data directory from a backup.",
+            "Every block is verified. The restored directory has no journal, and the node gets a new storage id. " + "Restore all members of the cluster, or a single one with --force-new-cluster. " + "Never restore one member into a cluster that has kept running."
         })
 final class RestoreCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "The backup")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @Parameters(index = "0", paramLabel = "PATH", description = "Backup directory")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path backup;
 
     @Option(
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "Data directory to make; must not exist, or be empty")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+            description = "Data directory to create; must be empty or not exist")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path data;
 
     @Option(
-            names = "--as-single",
+            names = "--force-new-cluster",
             paramLabel = "NODE",
-            description = "The only member from now on, in place of the members of the backup")
+            description = "Discard the backup's membership and make this node id the only member")
     private @Nullable Integer single;
 
     @Override
     public Integer call() {
         Membership members = single == null ? null : Membership.ofVoters(List.of(single));
         List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(backup, data, members, ClusterState::savedTable);
-        spec.commandLine().getOut().println("restored " + BackupCommand.text(copied) + " to " + data);
+        spec.commandLine().getOut().println("Restored " + BackupCommand.text(copied) + " to " + data);
         int groups =
                 copied.stream().mapToInt(CheckpointCopy.Summary::groupId).max().orElse(0);
         if (single != null && groups > 1) {
-            // One member alone stands for one group unless it is told otherwise, and the others would never have a
-            // leader.
-            spec.commandLine().getOut().println("say cluster.groups: " + groups + " in the configuration of its node");
+            // A single node defaults to one data group, so the other groups would never elect a leader.
+            spec.commandLine().getOut().println("Set 'cluster.groups: " + groups + "' in the node's configuration before starting it.");
         }
         return ExitCode.OK;
     }

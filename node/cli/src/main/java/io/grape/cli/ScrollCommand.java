@@ -15,13 +15,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code grape collection scroll}: all points, or the first of them, in each group by ascending id. */
+/** {@code grape collection scroll}: lists a collection's points, in ascending id order within each group. */
 @Command(
         name = "scroll",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints the points of a collection, one a line: in each group by ascending id, and as of one moment.",
-            "With --json each line is an object, so that the points can be read by another program as they come."
+            "Lists the points in a collection, one per line.",
+            "Each Raft group is read from a consistent snapshot in ascending id order. " + "With --json, the output is JSON Lines."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -32,7 +32,7 @@ final class ScrollCommand implements Callable<Integer> {
     private static final int PAGE = 100;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
@@ -41,20 +41,20 @@ final class ScrollCommand implements Callable<Integer> {
     @Mixin
     private final OutputOptions output = new OutputOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The collection")
+    @Parameters(paramLabel = "NAME", description = "Collection name")
     private String name = "";
 
-    @Option(names = "--limit", paramLabel = "POINTS", description = "Print so many at most. Default: all")
+    @Option(names = "--limit", paramLabel = "POINTS", description = "Maximum number of points to print. Default: no limit")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--vectors", description = "Print the components too")
+    @Option(names = "--vectors", description = "Include vectors in the output")
     private boolean withVectors;
 
     @Option(
             names = "--consistency",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
-            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
     private Consistency consistency = Consistency.LINEARIZABLE;
 
     @Override

@@ -23,11 +23,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code grape search}: the nearest points to a vector, or to a stored point. */
+/** {@code grape search}: finds the nearest neighbours of a vector or a stored point. */
 @Command(
         name = "search",
         mixinStandardHelpOptions = true,
-        description = "Finds the nearest points.",
+        description = "Finds the nearest neighbours of a vector or stored point.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape search --collection words --id 42 -k 5",
@@ -35,7 +35,7 @@ import tools.jackson.core.JsonGenerator;
         })
 final class SearchCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
@@ -47,69 +47,69 @@ final class SearchCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Where to search")
+            description = "Collection name")
     private String collectionName = "";
 
     @ArgGroup(exclusive = true, multiplicity = "1")
     private Query query = new Query();
 
-    @Option(names = "-k", defaultValue = "10", description = "How many. Default: ${DEFAULT-VALUE}")
+    @Option(names = "-k", defaultValue = "10", description = "Number of results. Default: ${DEFAULT-VALUE}")
     private int k;
 
     @Option(
             names = "--consistency",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
-            description = "linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
     private Consistency consistency = Consistency.LINEARIZABLE;
 
     @Option(
             names = "--ef",
             defaultValue = "0",
             description =
-                    "Candidates kept while searching a graph: more is slower and finds more. Default: the node's choice")
+                    "Candidate list size for graph search; higher values improve recall but are slower. " + "Default: chosen by the server")
     private int ef;
 
-    @Option(names = "--exact", description = "Compare every point, graph or not")
+    @Option(names = "--exact", description = "Run an exact search over all points instead of using the graph index")
     private boolean exact;
 
     @Option(
             names = "--min-score",
             paramLabel = "S",
-            description = "Worst score to return; of a euclidean collection the largest distance")
+            description = "Minimum score, or maximum distance for the euclidean metric")
     private @Nullable Float minScore;
 
     @ArgGroup(exclusive = true)
     private Filter filter = new Filter();
 
-    /** Which points may be found: at most one of the two. */
+    /** Mutually exclusive id filters. */
     static final class Filter {
         @Option(
                 names = "--filter-ids",
                 split = ",",
                 paramLabel = "ID",
                 converter = PointIdConverter.class,
-                description = "Find these points only")
+                description = "Restrict results to these ids")
         private UUID @Nullable [] allowed;
 
         @Option(
-                names = "--deny-ids",
+                names = "--exclude-ids",
                 split = ",",
                 paramLabel = "ID",
                 converter = PointIdConverter.class,
-                description = "Do not find these points")
+                description = "Exclude these ids from the results")
         private UUID @Nullable [] denied;
     }
 
-    /** What is near to what: exactly one of the two. */
+    /** Source of the query vector. Exactly one option is required. */
     static final class Query {
-        @Option(names = "--vector", split = ",", paramLabel = "X", description = "The components")
+        @Option(names = "--vector", split = ",", paramLabel = "X", description = "Query vector, as comma-separated numbers")
         private float @Nullable [] vector;
 
         @Option(
                 names = "--id",
                 converter = PointIdConverter.class,
-                description = "A stored point, whose vector is used: a number or a UUID")
+                description = "Use the vector of this stored point as the query (integer or UUID)")
         private @Nullable UUID id;
     }
 
@@ -120,7 +120,7 @@ final class SearchCommand implements Callable<Integer> {
             CollectionInfo collection = client.collection(collectionName);
             float[] vector = queryVector(client, collection);
             if (vector == null) {
-                spec.commandLine().getErr().println("grape: " + collectionName + " holds no point " + text(query.id));
+                spec.commandLine().getErr().println("grape: point " + text(query.id) + " not found in collection '" + collectionName + "'");
                 return ExitCode.CHECK_FAILED;
             }
             SearchResult result = client.search(collection, vector, k, consistency, searchOptions());
@@ -154,9 +154,9 @@ final class SearchCommand implements Callable<Integer> {
         }
         out.printf(
                 Locale.ROOT,
-                "%d hits, %s, %,d points compared one by one, at %s%n",
+                "%d hits, %s, %,d points scanned, read at %s%n",
                 points.size(),
-                result.exact() ? "exact" : "approximate with ef " + result.ef(),
+                result.exact() ? "exact" : "approximate (ef=" + result.ef() + ")",
                 result.scanned(),
                 result.positions().stream()
                         .map(each -> "group " + each.groupId() + " index " + each.index())

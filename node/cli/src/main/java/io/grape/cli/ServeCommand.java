@@ -19,43 +19,40 @@ import picocli.CommandLine.Spec;
         name = ServeCommand.NAME,
         mixinStandardHelpOptions = true,
         description = {
-            "Runs a node until it is told to stop. Without --config it is a cluster of one on loopback,"
-                    + " which needs no configuration."
+            "Runs a Grape node.", "Without --config, starts a single-node cluster on the loopback interface. " + "Stop it with Ctrl-C or SIGTERM."
         })
 final class ServeCommand implements Callable<Integer> {
     static final String NAME = "serve";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Configuration of a member, YAML")
+    @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")
     private @Nullable Path configuration;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Data directory of a single node. Default: grape-data in the working directory")
+            description = "Data directory, when running without --config. Default: ./grape-data")
     private @Nullable Path dataDirectory;
 
-    @Option(names = "--port", description = "UDP port of a single node. Default: " + NodeConfig.DEFAULT_PORT)
+    @Option(names = "--port", description = "UDP port, when running without --config. Default: " + NodeConfig.DEFAULT_PORT)
     private @Nullable Integer port;
 
     @Option(
-            names = "--form-without-absent",
+            names = "--unsafe-bootstrap-with-quorum",
             description = {
-                "Lets a new cluster form without members that have never been up. DANGER: if one of them, or this node"
-                        + " under an earlier data directory, ever was part of the cluster, acknowledged writes are lost."
-                        + " Give it to a majority of the members, once, and only when the absent ones are gone for good"
+                "Bootstrap a new cluster without waiting for all initial members. " + "DANGER: acknowledged writes are lost if a missing member, or this node with a previous " + "data directory, was ever part of the cluster. Use it once, on a majority of the members, " + "and only if the missing members are permanently gone"
             })
     private boolean formWithoutAbsent;
 
     @Option(
             names = "--print-config",
-            description = "Print every key with the value that this node would run with, and end")
+            description = "Print the effective configuration and exit")
     private boolean printConfig;
 
-    @Option(names = "--stop-with", paramLabel = "PID", hidden = true, description = "End when this process has ended")
+    @Option(names = "--parent-pid", paramLabel = "PID", hidden = true, description = "Exit when the process with this id exits")
     private @Nullable Long parentPid;
 
     @Override
@@ -79,7 +76,7 @@ final class ServeCommand implements Callable<Integer> {
         }
         if (dataDirectory != null || port != null) {
             throw new ParameterException(
-                    spec.commandLine(), "--data and --port belong to a single node; with --config the file says both");
+                    spec.commandLine(), "--data and --port cannot be used with --config; set them in the configuration file");
         }
         return NodeConfigFile.load(configuration, System.getenv());
     }
@@ -88,8 +85,7 @@ final class ServeCommand implements Callable<Integer> {
         if (formWithoutAbsent) {
             spec.commandLine()
                     .getErr()
-                    .println("WARNING: --form-without-absent: this node votes without having heard every member."
-                            + " If an absent member, or this node before, held data, that data is lost.");
+                    .println("WARNING: --unsafe-bootstrap-with-quorum lets this node vote before it has contacted all members. " + "Data previously stored by this node or by a missing member will be lost.");
         }
         return formWithoutAbsent ? Formation.WITHOUT_ABSENT : Formation.ALL_MEMBERS;
     }

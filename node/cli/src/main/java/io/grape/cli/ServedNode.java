@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** A node as the work of this process. */
+/** Runs a node in the foreground of the current process. */
 final class ServedNode {
     private static final long FIRST_ANSWERS_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -17,12 +17,11 @@ final class ServedNode {
     /**
      * Runs a node until SIGTERM, SIGINT or a failure.
      *
-     * @param out is told where the node is
+     * @param out receives the startup banner
      */
     static int run(NodeConfig config, Formation formation, PrintWriter out) throws InterruptedException {
         try (GrapeNode node = GrapeNode.launch(config, formation)) {
-            // SIGTERM and SIGINT run this hook; the process ends when it has returned, that is, when the node is
-            // closed.
+            // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
             Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
             print(node, out);
             collectWhileNobodyWaits();
@@ -32,8 +31,9 @@ final class ServedNode {
     }
 
     /**
-     * What a start leaves on the heap lives for good, and the first two collections would copy all of it, by when the node leads groups. One
-     * collection moves it out of their way now: behind the first answers of a node that is alone, and before one of several is counted on.
+     * Promotes long-lived startup objects to the old generation. Otherwise the first two young collections would copy
+     * them and pause a node that is by then leading groups. The short delay lets a single node serve its first
+     * requests, and ends before a cluster relies on the node.
      */
     private static void collectWhileNobodyWaits() {
         LockSupport.parkNanos(FIRST_ANSWERS_NS);
@@ -46,9 +46,8 @@ final class ServedNode {
         String members = config.members().stream()
                 .map(member -> member.nodeId() + "=" + member.endpoint())
                 .collect(Collectors.joining(", "));
-        out.println("node      " + config.nodeId() + " (process "
-                + ProcessHandle.current().pid() + ")");
-        out.println("listens   " + config.endpoint() + " (UDP)");
+        out.println("node      " + config.nodeId() + " (pid " + ProcessHandle.current().pid() + ")");
+        out.println("endpoint  " + config.endpoint() + " (UDP)");
         out.println("http      " + (http == null ? "none" : http));
         out.println("members   " + members);
         out.println("data      " + config.dataDirectory().toAbsolutePath().normalize());

@@ -7,11 +7,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code grape status}: the cluster in a line, and a line for each member; exits with 69 if one does not answer. */
+/**
+ * {@code grape status}: prints cluster health and the state of each group and node. Exits with 69 if a node is
+ * unreachable.
+ */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Shows the cluster at a glance, and what each node knows of its group and of itself.",
+        description = {"Shows the health of the cluster, its groups and its nodes.", "Health is green if all replicas are up, yellow if every Raft group has a quorum, and red otherwise."},
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape status --endpoints localhost:9410",
@@ -19,7 +22,7 @@ import picocli.CommandLine.Spec;
         })
 final class StatusCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin

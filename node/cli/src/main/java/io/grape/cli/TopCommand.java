@@ -12,28 +12,28 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape top}: {@code grape status} again and again, with how fast entries are committed. */
+/** {@code grape top}: periodically prints the cluster status and commit rate. */
 @Command(
         name = "top",
         mixinStandardHelpOptions = true,
-        description = "Shows the cluster again and again, until Ctrl-C, with the entries committed a second.",
+        description = "Shows live cluster status and commit rate.",
         footerHeading = "%nExamples:%n",
-        footer = {"  grape top --interval 5", "  grape top --rounds 3 > three-looks.txt"})
+        footer = {"  grape top --interval 5", "  grape top --iterations 3 > status.txt"})
 final class TopCommand implements Callable<Integer> {
-    /** Cursor home, and nothing behind it: the ANSI control sequences ED and CUP. */
+    /** ANSI sequences that move the cursor home (CUP) and clear the screen (ED). */
     private static final String CLEAR = "\u001b[H\u001b[2J";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Option(names = "--interval", paramLabel = "SECONDS", defaultValue = "2", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--interval", paramLabel = "SECONDS", defaultValue = "2", description = "Refresh interval. Default: ${DEFAULT-VALUE}")
     private double intervalSeconds;
 
-    @Option(names = "--rounds", defaultValue = "0", description = "How often; 0 for ever. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--iterations", defaultValue = "0", description = "Number of refreshes; 0 runs until interrupted. Default: ${DEFAULT-VALUE}")
     private int rounds;
 
     @Override
@@ -53,7 +53,7 @@ final class TopCommand implements Callable<Integer> {
                 if (committedBefore >= 0) {
                     double seconds = (nowNs - beforeNs) / 1e9;
                     out.printf(
-                            "%,.0f entries committed a second, in all groups%n",
+                            "%,.0f entries committed per second across all groups%n",
                             (committed - committedBefore) / seconds);
                 }
                 out.println();

@@ -43,10 +43,10 @@ final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int DIMENSION = 100;
 
-    /** Enough for a graph in each group. */
+    /** Large enough for every group to build a graph index. */
     private static final int POINTS = 7_500;
 
-    /** Fewer than there are nodes, so that some hear of a hand-off from others only. */
+    /** Less than the node count, so that some nodes observe migrations only through their peers. */
     private static final int REPLICAS = 2;
 
     private static final int SHARDS = 64;
@@ -75,7 +75,7 @@ final class TrainCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** The last one joins later. */
+    /** Creates the configurations of the initial members, followed by that of the node that joins later. */
     private static List<NodeConfig> configure(Path data) throws IOException {
         List<Integer> ports = FreePorts.find(NODES + 1);
         String members = IntStream.range(0, NODES)
@@ -129,9 +129,9 @@ final class TrainCommand implements Callable<Integer> {
             }
             client.upsert(collection, batch);
         }
-        // Once all points are linked, a search asks the graph, as that of a large collection does.
+        // Wait for indexing, so that the searches exercise the graph.
         Await.until(
-                "the graph",
+                "the graph index to be built",
                 PATIENCE,
                 () -> client.search(collection, vector, 10, Consistency.LOCAL).ef() > 0);
         for (int i = 0; i < SEARCHES; i++) {
@@ -140,20 +140,20 @@ final class TrainCommand implements Callable<Integer> {
         client.upsert(collection, new PointBatch(DIMENSION).add(1, vector));
     }
 
-    /** A node joins, gets replicas and a group with shards, and gives all of it back. */
+    /** Adds a node, rebalances onto it, then drains and removes it. */
     private static void growAndShrink(GrapeClient client, NodeConfig joining) throws IOException {
         client.admin().addNode(joining.nodeId(), joining.endpoint());
         try (GrapeNode node = GrapeNode.launch(joining)) {
             Await.until("a group for the new node", PATIENCE, () -> isSettledWith(client, NODES + 1));
             client.shards().run();
             Await.until(
-                    "shards to be spread",
+                    "rebalancing to finish",
                     PATIENCE,
                     () -> !client.shards().rebalance().isRunning());
             readPages(node);
             client.admin().drain(joining.nodeId());
             Await.until(
-                    "the new node to be emptied",
+                    "the new node to drain",
                     PATIENCE,
                     () -> isSettledWith(client, NODES)
                             && client.admin()
@@ -163,7 +163,7 @@ final class TrainCommand implements Callable<Integer> {
                             && !client.shards().rebalance().isRunning());
             client.admin().removeNode(joining.nodeId());
             Await.until(
-                    "it to leave", PATIENCE, () -> !client.admin().placement().hasNode(joining.nodeId()));
+                    "the new node to be removed", PATIENCE, () -> !client.admin().placement().hasNode(joining.nodeId()));
         }
     }
 

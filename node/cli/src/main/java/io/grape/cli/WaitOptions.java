@@ -2,19 +2,19 @@ package io.grape.cli;
 
 import picocli.CommandLine.Option;
 
-/** The options of commands that show how far something is. */
+/** Options that control how long a command waits for a background operation. */
 final class WaitOptions {
-    @Option(names = "--no-wait", description = "End as soon as the cluster has taken it up.")
+    @Option(names = "--no-wait", description = "Return as soon as the cluster accepts the request")
     private boolean noWait;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "3600",
-            description = "How long to show how far it is; it goes on afterwards. Default: ${DEFAULT-VALUE}")
+            description = "Maximum time to wait; the operation then continues in the background. " + "Default: ${DEFAULT-VALUE}")
     private int seconds;
 
-    /** Returns for how long to look; 0 for not at all. */
+    /** Returns the wait timeout in seconds, or 0 if waiting is disabled. */
     int seconds() {
         return noWait ? 0 : seconds;
     }

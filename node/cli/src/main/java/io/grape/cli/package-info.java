@@ -1,8 +1,9 @@
 /**
- * The command line: one class a command, picocli for the parsing, one place that turns errors into exit codes.
+ * The {@code grape} command-line tool, with one picocli class per command. Start at {@link io.grape.cli.GrapeCli},
+ * which dispatches commands and maps errors to exit codes.
  *
- * <p>Entered by {@code main} on the main thread. Commands wire what other packages do and print what came of it; they
- * hold no logic of consensus, storage or search.
+ * <p>Commands run on the main thread. They call other packages and print the results, and contain no consensus,
+ * storage or search logic.
  */
 @NullMarked
 package io.grape.cli;

@@ -29,7 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup of a running node, restored to a node of a new life. */
+/** Tests backing up a running node and restoring it with a new storage id. */
 class BackupCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -77,13 +77,13 @@ class BackupCommandTest {
         assertThat(run("checkpoint", "verify", data.toString())).isEqualTo(ExitCode.OK);
         assertThat(run("checkpoint", "verify", backup.toString())).isEqualTo(ExitCode.OK);
         Path restored = directory.resolve("restored");
-        assertThat(run("restore", backup.toString(), "--data", restored.toString(), "--as-single", "0"))
+        assertThat(run("restore", backup.toString(), "--data", restored.toString(), "--force-new-cluster", "0"))
                 .isEqualTo(ExitCode.OK);
         assertThat(restored.resolve("node.identity")).doesNotExist();
         assertThat(restored.resolve("journal")).doesNotExist();
         int held = held(restored);
         assertThat(held).as(out.toString()).isBetween(1, 50);
-        assertThat(out.toString()).contains("restored 1 collections, " + held + " points");
+        assertThat(out.toString()).contains("Restored 1 collection, " + held + " points");
 
         Path segment = backup.resolve("collections").resolve("1").resolve("1").resolve("segment-0");
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
@@ -109,10 +109,10 @@ class BackupCommandTest {
             client.upsert(points, new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {2, 1}));
         }
         Path restored = directory.resolve("alone");
-        assertThat(run("restore", data.toString(), "--data", restored.toString(), "--as-single", "0"))
+        assertThat(run("restore", data.toString(), "--data", restored.toString(), "--force-new-cluster", "0"))
                 .as("%s", err)
                 .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("say cluster.groups: 3");
+        assertThat(out.toString()).contains("Set 'cluster.groups: 3'");
         try (GrapeNode node = GrapeNode.launch(threeGroups(restored));
                 GrapeClient client = connect(port(node))) {
             assertThat(client.collection("points").points()).isEqualTo(2);

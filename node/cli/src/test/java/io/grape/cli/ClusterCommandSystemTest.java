@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of one real process that is started, shown, stopped and started again. */
+/** Tests {@code grape cluster} against a real node process. */
 class ClusterCommandSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -38,9 +38,9 @@ class ClusterCommandSystemTest {
         assertThat(out.toString()).startsWith("green");
         assertThat(run("cluster", "start", "--nodes", "1", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("runs already");
+        assertThat(err.toString()).contains("is already running");
         assertThat(run("cluster", "stop", "--directory", directory.toString())).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("1 nodes stopped");
+        assertThat(out.toString()).contains("Stopped 1 node");
         assertThat(run("cluster", "status", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(run("cluster", "start", "--nodes", "2", "--directory", directory.toString()))
@@ -59,8 +59,8 @@ class ClusterCommandSystemTest {
         assertThat(run("cluster", "start", "--nodes", "2", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.FAULT);
         assertThat(err.toString())
-                .contains("node 2 does not: grape serve --config " + directory.resolve("node-2/node.yaml"))
-                .doesNotContain("node 1 does not");
+                .contains("node 2 is down, restart it with: grape serve --config " + directory.resolve("node-2/node.yaml"))
+                .doesNotContain("node 1 is down");
     }
 
     private int run(String... arguments) {

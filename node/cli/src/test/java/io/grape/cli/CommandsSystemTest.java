@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo with one real process that it leaves running, and then every command against that process. */
+/** Runs a single-node demo with {@code --keep}, then runs the client commands against that node. */
 class CommandsSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -50,9 +50,9 @@ class CommandsSystemTest {
         assertThat(demo).as("%s%n%s", printed, err).isEqualTo(ExitCode.OK);
         assertThat(printed)
                 .contains("20,000 points acknowledged")
-                .contains("200 exact searches for the 10 nearest equal a float64 computation")
-                .contains("SIGKILL to node 1")
-                .contains("No acknowledged write is lost.")
+                .contains("200 exact top-10 searches match a float64 brute-force reference")
+                .contains("Killed the leader, node 1")
+                .contains("No acknowledged writes were lost.")
                 .contains("sync policy           force")
                 .contains("p99.9");
 
@@ -67,7 +67,7 @@ class CommandsSystemTest {
         assertThat(out.toString()).contains("the").contains("[-0.038");
         assertThat(run("get", "--endpoints", endpoint, "--collection", "words", "0", "20000"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
-        assertThat(out.toString()).contains("20000  absent");
+        assertThat(out.toString()).contains("20000  not found");
 
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--id", "0", "-k", "3"))
                 .isEqualTo(ExitCode.OK);

@@ -101,7 +101,7 @@ class GrapeCliTest {
 
         assertThat(run("convert", "words", source.toString(), target.toString(), "--encoding", "int16_scaled"))
                 .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("1 vectors of 2 components");
+        assertThat(out.toString()).contains("1 vectors of 2 dimensions");
         assertThat(target).exists();
     }
 
@@ -124,7 +124,7 @@ class GrapeCliTest {
     void aFileThatCannotBeTakenInIsNamedWithTheReason() {
         Path missing = directory.resolve("missing.csv");
         assertThat(run("ingest", missing.toString(), "--collection", "x")).isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("IO_FAILURE: " + missing + ": there is no such file");
+        assertThat(err.toString()).contains("IO_FAILURE: " + missing + ": no such file or directory");
         assertThat(run("ingest", directory.toString(), "--collection", "x")).isEqualTo(ExitCode.FAULT);
         assertThat(err.toString()).contains("IO_FAILURE: " + directory + ": is a directory");
     }

@@ -28,7 +28,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that serves alone becomes one of three, without a restart, and is not needed any more then. */
+/**
+ * Tests that a single-node cluster grows to three nodes without a restart and then survives removal of the original
+ * node.
+ */
 class GrowingClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POINTS = 200;
@@ -58,7 +61,7 @@ class GrowingClusterTest {
     }
 
     @Test
-    @SuppressWarnings("try") // a member leaves before the end of its scope; closing twice is harmless
+    @SuppressWarnings("try") // nodes are closed early on purpose; close is idempotent
     void aNodeThatServesAloneGrowsToThreeAndMayGo() {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));
@@ -93,7 +96,7 @@ class GrowingClusterTest {
                                 "--endpoints",
                                 members.getFirst().endpoint()))
                         .isEqualTo(ExitCode.OK);
-                assertThat(out.toString()).contains("node 1 joins at", "node 2", "group 1: leads");
+                assertThat(out.toString()).contains("Node 1 is joining at", "node 2", "group 1: leader");
                 first.close();
                 Await.until("a leader without node 0", PATIENCE, () -> second.leaderNodeId() > 0);
                 assertThat(third.config().nodeId()).isEqualTo(2);
@@ -103,10 +106,10 @@ class GrowingClusterTest {
                                 .presentCount())
                         .isEqualTo(3 * POINTS);
                 try (GrapeNode again = launch(0)) {
-                    Await.until("node 0 again", PATIENCE, () -> points(client, 0) == 3 * POINTS);
+                    Await.until("node 0 to catch up", PATIENCE, () -> points(client, 0) == 3 * POINTS);
                     assertThat(again.config().founders()).containsExactly(0);
                     assertThatThrownBy(() -> client.admin().removeNode(0))
-                            .as("three replicas of three nodes have no room elsewhere")
+                            .as("node 0 still hosts replicas")
                             .isInstanceOfSatisfying(
                                     GrapeException.class,
                                     refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NODE_NOT_EMPTY));
@@ -122,9 +125,9 @@ class GrowingClusterTest {
         }
     }
 
-    /** Nodes 0 and 2 vote in no group any more: without them the others have their majorities. */
+    /** Waits until nodes 0 and 2 are no longer voters in any group, so that no quorum depends on them. */
     private static void awaitLeft(GrapeClient client) {
-        Await.until("nodes 0 and 2 to have left", PATIENCE, () -> {
+        Await.until("nodes 0 and 2 to be removed", PATIENCE, () -> {
             try {
                 ReplicaPlacement placement = client.admin().placement();
                 return placement.isSettled() && !placement.hasNode(0) && !placement.hasNode(2);
@@ -150,7 +153,7 @@ class GrowingClusterTest {
         assertThat(client.upsert(points, batch).changed()).isEqualTo(POINTS);
     }
 
-    /** A voter of both groups: the leader's commits reach it, and it holds every point. */
+    /** Waits until the node is a cluster member and has replicated every point. */
     private static void awaitCaughtUp(GrapeClient client, int nodeId) {
         Await.until("node " + nodeId, PATIENCE, () -> {
             try {

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes on loopback; each is killed in turn with SIGKILL, at moments drawn by a seed, while writes go on.
+ * Kills each node of a three-process cluster in turn with SIGKILL while a client writes.
  *
- * <p>The moments are counted in acknowledged writes, so a run with the same seed kills at the same counts; what the
- * machine does meanwhile is not under the seed. {@code -Dgrape.seed=N} repeats a run.
+ * <p>The seed determines the number of acknowledged writes before each kill, but not OS scheduling. Use
+ * {@code -Dgrape.seed=N} to repeat a kill schedule.
  */
 @Tag("slow")
 class KillEachNodeSystemTest {
@@ -35,7 +35,7 @@ class KillEachNodeSystemTest {
     private Path directory;
 
     @Test
-    @DisplayName("everyAcknowledgedWriteIsThereAfterTenKills (N=3, RF=3, sync=force)")
+    @DisplayName("acknowledgedWritesSurviveTenKills (N=3, RF=3, sync=force)")
     void everyAcknowledgedWriteIsThereAfterTenKills() throws IOException {
         try (KilledCluster cluster =
                 KilledCluster.start(directory, "kills", PATIENCE, REQUEST_TIMEOUT, "; seed " + seed)) {
@@ -52,10 +52,10 @@ class KillEachNodeSystemTest {
 
             cluster.processes().kill(KilledCluster.NODES);
             assertThat(status(cluster))
-                    .contains("2 of 3 nodes answer")
-                    .containsPattern(KilledCluster.NODES + " +TIMED_OUT: no answer within");
+                    .contains("2 of 3 nodes up")
+                    .containsPattern(KilledCluster.NODES + " +TIMED_OUT: no response within");
 
-            // All at once: now only the disks know.
+            // Kill all nodes, so that recovery depends only on persisted state.
             for (int nodeId = 1; nodeId <= KilledCluster.NODES; nodeId++) {
                 cluster.processes().kill(nodeId);
             }
@@ -75,13 +75,13 @@ class KillEachNodeSystemTest {
     private void killAndRestart(KilledCluster cluster, WriteStream stream, int nodeId) throws IOException {
         cluster.awaitMoreWrites(stream, random.nextInt(50, 400));
         cluster.processes().kill(nodeId);
-        // The other two are a majority: writes must go on while the node is dead.
+        // The other two nodes form a quorum, so writes must continue.
         cluster.awaitMoreWrites(stream, random.nextInt(1, 300));
         cluster.processes().start(nodeId);
-        // Every other time the next kill may come before this node has caught up.
+        // Half of the time, allow the next kill before this node has recovered.
         if (random.nextBoolean()) {
             cluster.await(
-                    "node " + nodeId + " back",
+                    "node " + nodeId + " to restart",
                     () -> cluster.watch().status(nodeId).isPresent());
         }
     }

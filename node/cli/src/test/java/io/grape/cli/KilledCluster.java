@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Three processes on loopback, policy force, one collection, and a client that writes to it while the test kills them. What is awaited is
- * counted in acknowledged writes, and in the end each of those is looked for on every node. One thread.
+ * Fixture for crash tests: three local node processes with sync policy {@code force}, one collection and a client.
+ * Progress is measured in acknowledged writes, which are verified on every node at the end. Not thread-safe.
  */
 final class KilledCluster implements AutoCloseable {
     static final int NODES = 3;
 
-    /** Many starts on a few cores: the first compiler alone makes each of them a third cheaper. */
+    /** Uses only the C1 compiler to reduce the cost of frequent restarts. */
     private static final List<String> NODE_JVM =
             List.of("-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
@@ -57,9 +57,9 @@ final class KilledCluster implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts the cluster and creates the collection.
      *
-     * @param hint is added to what a failure says: how it is repeated
+     * @param hint appended to failure messages to show how to reproduce the run
      */
     static KilledCluster start(
             Path directory, String collection, Duration patience, Duration requestTimeout, String hint)
@@ -92,7 +92,7 @@ final class KilledCluster implements AutoCloseable {
         return watch;
     }
 
-    /** Returns a stream of writes that goes on until it is stopped. */
+    /** Starts a background write stream. */
     WriteStream write(int perSecond) {
         WriteStream stream = new WriteStream(client, collection, words, perSecond);
         stream.start();
@@ -108,7 +108,7 @@ final class KilledCluster implements AutoCloseable {
         Await.until(what + hint, patience, condition);
     }
 
-    /** All nodes come to the same state, and each of them holds every acknowledged write as it was written. */
+    /** Waits for the replicas to converge, then asserts that every node has every acknowledged write intact. */
     void readBackFromEachNode(BitSet acknowledged) {
         watch.awaitSameState(patience);
         for (int nodeId = 1; nodeId <= NODES; nodeId++) {
@@ -116,7 +116,7 @@ final class KilledCluster implements AutoCloseable {
             assertThat(result.checked()).isEqualTo(acknowledged.cardinality());
             assertThat(result.absent()).as("lost on node %d%s", nodeId, hint).isEmpty();
             assertThat(result.wrong())
-                    .as("different on node %d%s", nodeId, hint)
+                    .as("mismatched on node %d%s", nodeId, hint)
                     .isEmpty();
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the launcher in a copy of the repository's root whose JDK prints its arguments. */
+/** Runs the launcher in a skeleton repository with a stub JDK that prints its arguments. */
 class LauncherTest {
     private static final int EXIT_CODE_OF_JAVA = 42;
 
@@ -103,7 +103,7 @@ class LauncherTest {
         assertThat(builds()).singleElement().asString().contains("-pl benchmarks -am package");
         assertThat(output).contains("benchmarks/target/launcher/*:");
         assertThat(launch(root.resolve("grape"), "serve").output())
-                .as("the nodes that are measured")
+                .as("class path of the nodes under test")
                 .contains("node/cli/target/launcher/*:");
         assertThat(builds()).hasSize(1);
     }

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The groups of a backup have checkpoints of different moments, and a shard may have moved in between. */
+/** Tests backups in which a shard migrated between the checkpoints of different groups. */
 class MovedShardsCopyTest {
     private static final ShardTable BEFORE = FirstTable.of(64, 2, List.of(1));
-    /** Shard 0 has gone from group 1 to group 2. */
+    /** Shard table after shard 0 migrated from group 1 to group 2. */
     private static final ShardTable AFTER = BEFORE.withOwner(0, 2);
 
     @TempDir
@@ -54,7 +54,7 @@ class MovedShardsCopyTest {
                 .isInstanceOfSatisfying(
                         GrapeException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BACK_PRESSURE))
-                .hasMessageContaining("shard 0 belongs to group 2 by group 0, and group 2 does not have it");
+                .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 2 does not have it");
 
         checkpoint(2, 200, new OwnedShards(2, AFTER));
         assertThat(CheckpointCopy.copy(data, directory.resolve("later"), null, ClusterState::savedTable)).hasSize(3);
@@ -66,15 +66,15 @@ class MovedShardsCopyTest {
         checkpoint(2, 100, new OwnedShards(2, AFTER));
         assertThatThrownBy(() -> CheckpointCopy.copy(data, directory.resolve("copy"), null, ClusterState::savedTable))
                 .isInstanceOf(GrapeException.class)
-                .hasMessageContaining("shard 0 belongs to group 2 by group 0, and group 1 has it");
+                .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 1 has it");
     }
 
     @Test
     void aBackupOfANodeThatDoesNotHoldEveryGroupSaysWhichAreMissing() {
         checkpoint(1, 100, new OwnedShards(1, AFTER));
-        assertThat(backup("part")).contains("does not hold groups [2]");
+        assertThat(backup("part")).contains("does not host groups [2]");
         checkpoint(2, 100, new OwnedShards(2, AFTER));
-        assertThat(backup("whole")).contains("backed up").doesNotContain("does not hold");
+        assertThat(backup("whole")).contains("Backed up").doesNotContain("does not host");
     }
 
     private String backup(String target) {

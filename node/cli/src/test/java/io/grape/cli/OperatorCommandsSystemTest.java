@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of operators against one node in this process, with keys and without. */
+/** Tests operator commands against an in-process node, with and without API keys. */
 class OperatorCommandsSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -45,7 +45,7 @@ class OperatorCommandsSystemTest {
             assertThat(run("collection", "count", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString()).isEqualTo("0\n");
             assertThat(run("delete", "-c", "words", "1", "2", "-e", endpoint)).isEqualTo(ExitCode.OK);
-            assertThat(out.toString()).contains("0 of 2 removed");
+            assertThat(out.toString()).contains("Deleted 0 of 2 points");
             assertThat(run("delete", "-c", "words", "1", "--json", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("\"removed\":0");
@@ -57,7 +57,7 @@ class OperatorCommandsSystemTest {
 
             assertThat(run("status", "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString())
-                    .startsWith("green  1 of 1 nodes answer, node 0 leads")
+                    .startsWith("green  1 of 1 nodes up, metadata leader is node 0")
                     .doesNotContain("\u001b[");
             assertThat(run("status", "--json", "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString())
@@ -66,9 +66,9 @@ class OperatorCommandsSystemTest {
                             "\"role\":\"leader\"",
                             "\"group\":1,\"leader\":0",
                             "\"shards\":1024");
-            assertThat(run("top", "--rounds", "2", "--interval", "0.1", "-e", endpoint))
+            assertThat(run("top", "--iterations", "2", "--interval", "0.1", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
-            assertThat(out.toString()).contains("entries committed a second");
+            assertThat(out.toString()).contains("entries committed per second");
 
             assertThat(run("collection", "drop", "words", "-e", endpoint)).isEqualTo(ExitCode.USAGE);
             assertThat(run("collection", "drop", "words", "--yes", "-e", endpoint))
@@ -126,7 +126,7 @@ class OperatorCommandsSystemTest {
             assertThat(run("collection", "rename", "films", "movies", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(run("delete", "-c", "movies", uuid, "-e", endpoint)).isEqualTo(ExitCode.OK);
-            assertThat(out.toString()).contains("1 of 1 removed");
+            assertThat(out.toString()).contains("Deleted 1 of 1 points");
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans from the command line, against one node with two groups. */
+/** Tests {@code grape rebalance} against one node with two data groups. */
 class RebalanceCommandTest {
     private static final int SHARDS = 64;
     private static final int MOVED = 6;
@@ -72,33 +72,33 @@ class RebalanceCommandTest {
                 batch.add(id, new float[] {id, 1});
             }
             client.upsert(points, batch);
-            assertThat(rebalance("status")).contains("64 shards", "nothing was ever planned");
-            assertThat(rebalance("plan")).contains("nothing is to be moved", "no placement is below");
+            assertThat(rebalance("status")).contains("64 shards", "no runs yet");
+            assertThat(rebalance("plan")).contains("No shards need to move", "no placement is below");
             unbalance(client);
             assertThat(rebalance("plan"))
                     .contains("18.75 %", "count", "group   2 ->   1")
-                    .doesNotContain("nothing");
+                    .doesNotContain("No shards");
             assertThat(rebalance("run", "--dry-run", "--json"))
-                    .contains("\"running\":false", "\"reason\":\"count\"", "\"state\":\"waits\"");
+                    .contains("\"running\":false", "\"reason\":\"count\"", "\"state\":\"pending\"");
 
             assertThat(rebalance("pause")).contains("paused");
-            assertThat(rebalance("run")).contains("run 1 begins");
+            assertThat(rebalance("run")).contains("Started rebalance run 1");
             Await.until(
-                    "the run",
+                    "the run to start",
                     Duration.ofSeconds(30),
                     () -> client.shards().rebalance().isRunning());
             Rebalance paused = client.shards().rebalance();
             assertThat(paused.isPaused()).isTrue();
             assertThat(paused.count(MoveState.WAITS)).isEqualTo(MOVED);
             assertThat(client.shards().run().runId()).isEqualTo(1);
-            assertThat(rebalance("status")).contains("run 1 goes on, paused", "[....", "0 of 6 shards");
+            assertThat(rebalance("status")).contains("run 1 in progress, paused", "[....", "0 of 6 shards");
         }
-        // Both the plan and the pause are there after a restart.
+        // The plan and the paused state both survive a restart.
         try (GrapeNode node = here.launchToLead();
                 GrapeClient client = here.connect()) {
             assertThat(node.leaderNodeId()).isZero();
             assertThat(client.shards().rebalance().isPaused()).isTrue();
-            assertThat(rebalance("resume")).contains("run 1 goes on");
+            assertThat(rebalance("resume")).contains("run 1 in progress");
             Await.until(
                     "balance",
                     Duration.ofSeconds(60),
@@ -108,7 +108,7 @@ class RebalanceCommandTest {
             assertThat(ended.count(MoveState.DONE)).isEqualTo(MOVED);
             assertThat(ended.moves()).extracting(Rebalance.Move::reason).containsOnly(MoveReason.COUNT);
             assertThat(ended.isAutomatic()).isFalse();
-            assertThat(rebalance("status")).contains("run 1 has ended", "6 of 6 shards", "##] 100 %");
+            assertThat(rebalance("status")).contains("run 1 finished", "6 of 6 shards", "##] 100 %");
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
             assertThat(client.on(client.collection("points"))
                             .count(Consistency.LINEARIZABLE)
@@ -126,7 +126,7 @@ class RebalanceCommandTest {
                 .toList();
         ofOne.forEach(shard -> client.shards().move(shard, 2));
         Await.until(
-                "shards move",
+                "shards to migrate",
                 Duration.ofSeconds(60),
                 () -> owned(client.shards().table(), 2) == SHARDS / 2 + MOVED);
     }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas and groups follow the nodes that join, are emptied, leave and go down, while a client writes. */
+/** Tests replica placement under write load while nodes join, drain, leave and fail. */
 class ReplicasSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int POINTS = 300;
@@ -160,22 +160,22 @@ class ReplicasSystemTest {
                 await(client, "five groups on five nodes", placement -> standOn(placement, 5, 5));
                 String listed = run("node", "list");
                 assertThat(listed)
-                        .contains("group 0, the metadata: on 0, 1, 2, 3, 4")
-                        .contains("group 5 of node 4: serving, 0 shards, on 0, 1, 2, 3, 4");
+                        .contains("group 0 (metadata): replicas on 0, 1, 2, 3, 4")
+                        .contains("group 5 (home node 4): serving, 0 shards, replicas on 0, 1, 2, 3, 4");
                 assertThat(run(ExitCode.REFUSED, "node", "remove", "4"))
-                        .contains("NODE_NOT_EMPTY", "./grape node drain 4");
-                // Its own group owns no shard: it may be parked before the first look, and is not counted then.
+                        .contains("NODE_NOT_EMPTY", "grape node drain 4");
+                // The node's home group owns no shards, so it may be parked before the first poll and not be counted.
                 assertThat(run("node", "drain", "4"))
                         .containsPattern("\\] ([45]) of \\1 moved")
-                        .contains("node 4 holds no replica: grape node remove 4");
+                        .contains("Node 4 is drained. Run 'grape node remove 4'");
                 run("node", "remove", "4");
                 Await.until(
-                        "node 4 to have left",
+                        "node 4 to be removed",
                         PATIENCE,
                         () -> !client.memberIds().contains(4));
                 stop(4);
                 stop(3);
-                assertThat(run("node", "replace", "3", "2")).contains("node 2 has taken the place of node 3");
+                assertThat(run("node", "replace", "3", "2")).contains("Replaced node 3 with node 2");
                 await(client, "three nodes", placement -> placement.nodes().size() == 3 && placement.isSettled());
             } finally {
                 stop.set(true);
@@ -214,13 +214,13 @@ class ReplicasSystemTest {
                 add(3);
                 await(
                         client,
-                        "a share for node 3",
+                        "replicas on node 3",
                         placement ->
                                 placement.isSettled() && !placement.groupsOf(3).isEmpty());
                 moveByHand(client);
                 stop(2);
                 add(4);
-                assertThat(run("node", "replace", "2", "4")).contains("node 4 has taken the place of node 2");
+                assertThat(run("node", "replace", "2", "4")).contains("Replaced node 2 with node 4");
                 ReplicaPlacement placed = client.admin().placement();
                 assertThat(placed.groups()).allMatch(group -> group.replicas().size() == 3);
                 assertThat(placed.groupsOf(2)).isEmpty();
@@ -253,7 +253,7 @@ class ReplicasSystemTest {
             add(3);
             await(
                     client,
-                    "a share for node 3",
+                    "replicas on node 3",
                     placement -> placement.isSettled() && !placement.groupsOf(3).isEmpty());
             ReplicaPlacement.Group group = client.admin().placement().groups().getFirst();
             int here = group.replicas().getLast().nodeId();
@@ -267,7 +267,7 @@ class ReplicasSystemTest {
             stop(here);
             launch(here);
             assertThat(files(left)).isEmpty();
-            await(client, "the node to be heard", ReplicaPlacement::isSettled);
+            await(client, "placement to settle after the restart", ReplicaPlacement::isSettled);
             move(group, there, here);
             readBack(client, points, acknowledged);
             assertThat(files(left)).isNotEmpty();
@@ -305,7 +305,7 @@ class ReplicasSystemTest {
         upsert(client, points, batch);
     }
 
-    /** Of a group that has no replica on one of the four nodes, to that node and back. */
+    /** Moves a replica to the one node that does not host its group, then moves it back. */
     private void moveByHand(GrapeClient client) {
         ReplicaPlacement.Group group = client.admin().placement().groups().getFirst();
         int to = List.of(0, 1, 2, 3).stream()
@@ -315,7 +315,7 @@ class ReplicasSystemTest {
         int from = group.replicas().getFirst().nodeId();
         String groupId = Integer.toString(group.groupId());
         String there = run("node", "move-replica", groupId, Integer.toString(from), Integer.toString(to));
-        assertThat(there).contains("stands on node " + to + " instead of node " + from);
+        assertThat(there).contains("Moved replica of group " + groupId + " from node " + from + " to node " + to);
         ReplicaPlacement.Group moved = client.admin().placement().groups().getFirst();
         assertThat(moved.isPinned()).isTrue();
         assertThat(moved.names(to)).isTrue();
@@ -323,7 +323,7 @@ class ReplicasSystemTest {
         run("node", "move-replica", groupId, Integer.toString(to), Integer.toString(from));
     }
 
-    /** Each round stores every point once more, with the round as its payload. */
+    /** Repeatedly overwrites every point, using the round number as the payload. */
     private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop) {
         try (GrapeClient client = connect()) {
             for (long round = 1; !stop.get() || round == 1; round++) {
@@ -341,7 +341,7 @@ class ReplicasSystemTest {
         }
     }
 
-    /** A batch that finds its owner changing is sent again: it stores the same once more. */
+    /** Retries a batch that is rejected during an ownership change. The upsert is idempotent. */
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
         Await.until("a batch", PATIENCE, () -> {
             try {

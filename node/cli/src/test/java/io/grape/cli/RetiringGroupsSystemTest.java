@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shards follow the groups that come and go with their nodes, while a client writes: real nodes in one process. */
+/**
+ * Tests shard migration under write load as groups are created and retired with their home nodes. Uses in-process
+ * nodes.
+ */
 @Tag("slow")
 class RetiringGroupsSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -138,14 +141,14 @@ class RetiringGroupsSystemTest {
             try {
                 add(1);
                 add(2);
-                await(client, "three groups that serve", placed -> serve(placed, 3));
+                await(client, "three serving groups", placed -> serve(placed, 3));
                 run("rebalance", "run");
                 await(client, "shards for the new groups", placed -> isSpread(placed, 3));
                 assertThatThrownBy(() -> client.admin().removeNode(2))
                         .isInstanceOfSatisfying(
                                 GrapeException.class,
                                 refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NODE_NOT_EMPTY));
-                assertThat(run("node", "drain", "2")).contains("node 2 holds no replica");
+                assertThat(run("node", "drain", "2")).contains("Node 2 is drained");
                 ReplicaPlacement.Group retired =
                         client.admin().placement().groups().getLast();
                 assertThat(retired.phase()).isEqualTo(ReplicaPlacement.Phase.PARKED);
@@ -160,7 +163,10 @@ class RetiringGroupsSystemTest {
         }
     }
 
-    /** One replica of each group, so the groups share no node: views and rows of a hand-off travel between the leaders. */
+    /**
+     * With one replica per group, the groups share no node, so migration state and rows must cross the network
+     * between leaders.
+     */
     @Test
     void shardsMoveBetweenGroupsThatShareNoNodeAndBackUnderAWriter() throws InterruptedException {
         placement = new PlacementSettings(1, 9, 0, Map.of());
@@ -176,7 +182,7 @@ class RetiringGroupsSystemTest {
             writer.start();
             try {
                 add(1);
-                await(client, "two groups that serve", placed -> serve(placed, 2));
+                await(client, "two serving groups", placed -> serve(placed, 2));
                 assertThat(client.admin().placement().groupsOf(1)).hasSize(1);
                 run("rebalance", "run");
                 await(client, "shards for the new group", placed -> isSpread(placed, 2));
@@ -193,7 +199,7 @@ class RetiringGroupsSystemTest {
         }
     }
 
-    /** While writes go on: a point is there, in this round or a later one. */
+    /** Asserts, while writes continue, that each point is at least as recent as its last acknowledged write. */
     private static void readBackSome(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] before = acknowledged.clone();
         long[] ids = LongStream.range(0, POINTS).toArray();
@@ -206,7 +212,7 @@ class RetiringGroupsSystemTest {
         }
     }
 
-    /** Each round stores every point once more, with the round as its payload. */
+    /** Repeatedly overwrites every point, using the round number as the payload. */
     private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop) {
         try (GrapeClient client = connect()) {
             for (long round = 1; !stop.get() || round == 1; round++) {
@@ -225,7 +231,7 @@ class RetiringGroupsSystemTest {
         }
     }
 
-    /** A batch that finds its owner changing is sent again: it stores the same once more. */
+    /** Retries a batch that is rejected during an ownership change. The upsert is idempotent. */
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
         Await.until("a batch", PATIENCE, () -> {
             try {

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes on loopback. Shards are handed from one group to another while writes go on, and whoever leads the source, the
- * destination or group 0 is killed with SIGKILL in the middle.
+ * Migrates shards under write load in a three-process cluster, and kills the leader of the source, destination or
+ * metadata group with SIGKILL mid-migration.
  */
 @Tag("slow")
 class ShardMovesUnderKillsSystemTest {
@@ -32,16 +32,17 @@ class ShardMovesUnderKillsSystemTest {
     private Path directory;
 
     @Test
-    @DisplayName("everyAcknowledgedWriteIsThereAfterTheLeadersOfMovesWereKilled (N=3, RF=3, sync=force)")
+    @DisplayName("acknowledgedWritesSurviveLeaderKillsDuringMigration (N=3, RF=3, sync=force)")
     void everyAcknowledgedWriteIsThereAfterTheLeadersOfMovesWereKilled() throws IOException {
         try (KilledCluster cluster = KilledCluster.start(directory, "moves", PATIENCE, REQUEST_TIMEOUT, "")) {
             BitSet acknowledged;
             try (WriteStream stream = cluster.write(WRITES_PER_SECOND)) {
                 cluster.awaitMoreWrites(stream, 100);
-                // Each group prefers the node of its number: source, destination, and whoever leads group 0.
+                // Node N is the preferred leader of group N. Kill the source leader, the destination leader, then the
+                // metadata leader.
                 moveAndKill(cluster, stream, 1, 2, 1);
                 moveAndKill(cluster, stream, 2, 3, 3);
-                cluster.await("a leader of group 0", () -> cluster.client().leaderNodeId() > 0);
+                cluster.await("a metadata leader", () -> cluster.client().leaderNodeId() > 0);
                 moveAndKill(cluster, stream, 3, 1, cluster.client().leaderNodeId());
                 cluster.awaitMoreWrites(stream, 50);
                 acknowledged = stream.stop();
@@ -66,14 +67,15 @@ class ShardMovesUnderKillsSystemTest {
                 .toList();
         moved.forEach(shard -> client.shards().move(shard, to));
         cluster.await(
-                "a first shard is there",
+                "the first shard to migrate",
                 () -> moved.stream().anyMatch(shard -> client.shards().table().groupOf(shard) == to));
         cluster.processes().kill(killed);
         cluster.awaitMoreWrites(stream, 50);
         cluster.processes().start(killed);
-        // Each move was answered when it was an entry of group 0: none is lost with a leader.
+        // Migration requests are acknowledged after they commit in the metadata group, so a leader change cannot lose
+        // them.
         cluster.await(
-                "all shards are there",
+                "all shards to migrate",
                 () -> moved.stream().allMatch(shard -> client.shards().table().groupOf(shard) == to));
     }
 }

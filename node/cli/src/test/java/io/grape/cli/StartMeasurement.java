@@ -34,15 +34,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Not a test: how long after the start of its JVM a node answers its first search.
+ * Manual benchmark of the time from JVM start to a node's first search response.
  *
- * <p>{@code main DIRECTORY POINTS DIMENSION ROUNDS}: makes a data directory that holds a checkpoint, then starts node
- * processes on it and asks each from outside, with a client of a process that is warm. {@code DIRECTORY/grape.yaml} is used if it is there.
- * Three kinds of rounds take turns: all files warm; the node's data dropped from the page cache (with {@code dd iflag=nocache}, which needs
- * no rights); and everything dropped from it, the JVM's own files too, which needs root.
+ * <p>Usage: {@code main DIRECTORY POINTS DIMENSION ROUNDS}. Creates a data directory with a checkpoint, then
+ * repeatedly starts a node process on it and queries it from this warmed-up JVM. Uses {@code DIRECTORY/grape.yaml} if
+ * it exists. Rounds cycle through three page cache states: warm; node data evicted (with {@code dd iflag=nocache},
+ * which needs no privileges); and everything evicted, including the JDK's files (requires root).
  *
- * <p>With {@code -Dgrape.launcher=./grape} nodes are started as a user does it, with the flags and the cache of the launcher, and the time
- * counts from when the launcher has become the JVM.
+ * <p>With {@code -Dgrape.launcher=./grape}, nodes start through the launcher with its JVM flags, and timing begins
+ * when the launcher execs the JVM.
  */
 public final class StartMeasurement {
     private static final int PORT = 9510;
@@ -51,7 +51,7 @@ public final class StartMeasurement {
 
     private StartMeasurement() {}
 
-    /** Runs it. */
+    /** Runs the benchmark. */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 2) {
             launch(Path.of(arguments[1]));
@@ -74,7 +74,7 @@ public final class StartMeasurement {
         }
         float[] query = new float[dimension];
         query[0] = 1;
-        System.out.println("first, with a client that starts as well, and does not count:");
+        System.out.println("Client warm-up round (ignore this result):");
         round(Temperature.WARM, config, query);
         for (int round = 0; round < rounds; round++) {
             Temperature temperature = Temperature.values()[round % Temperature.values().length];
@@ -93,14 +93,17 @@ public final class StartMeasurement {
         COLD_MACHINE
     }
 
-    /** {@code main launch DIRECTORY}: what a start costs the thread that does it, whatever else the machine does. */
+    /**
+     * {@code main launch DIRECTORY}: measures the CPU time of the launching thread, which is independent of machine
+     * load.
+     */
     private static void launch(Path data) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long beforeNs = threads.getCurrentThreadCpuTime();
         long wallNs = System.nanoTime();
         try (GrapeNode node = GrapeNode.launch(NodeConfig.single(data, PORT))) {
             System.out.printf(
-                    "node %d launched: main thread %d ms of CPU before, %d ms in the launch, wall %d ms%n",
+                    "node %d launched: main thread CPU %d ms before launch, %d ms during launch, wall time %d ms%n",
                     node.config().nodeId(),
                     beforeNs / 1_000_000,
                     (threads.getCurrentThreadCpuTime() - beforeNs) / 1_000_000,
@@ -125,7 +128,7 @@ public final class StartMeasurement {
         return command;
     }
 
-    /** The launcher is a shell that becomes the JVM. */
+    /** Returns whether the launcher script has exec'd the JVM. */
     private static boolean isJvm(Process process) {
         return process.info().command().orElse("").endsWith("java");
     }
@@ -173,10 +176,10 @@ public final class StartMeasurement {
         }
     }
 
-    /** By the node's own word. */
+    /** Returns the startup time according to the node's log, or -1 if it was not logged. */
     private static long startedMs(Path log, Instant begun) throws IOException {
         try (Stream<String> lines = Files.lines(log)) {
-            return lines.filter(line -> line.contains("GrapeNode node started"))
+            return lines.filter(line -> line.contains("GrapeNode Node started"))
                     .map(line -> Instant.parse(line.substring(0, line.indexOf(' '))))
                     .mapToLong(started -> Duration.between(begun, started).toMillis())
                     .findFirst()
@@ -188,7 +191,7 @@ public final class StartMeasurement {
         return process.info().totalCpuDuration().map(Duration::toMillis).orElse(-1L);
     }
 
-    /** Linux only; elsewhere empty. */
+    /** Returns the ten threads with the most CPU time, or an empty string on systems other than Linux. */
     private static String busiestThreads(long pid) throws IOException {
         Path tasks = Path.of("/proc", Long.toString(pid), "task");
         if (!Files.isDirectory(tasks)) {
@@ -207,7 +210,7 @@ public final class StartMeasurement {
         return found.stream().limit(10).map(Map.Entry::toString).collect(Collectors.joining(", "));
     }
 
-    /** Writes the points through a node of this process; its clean stop takes a checkpoint. */
+    /** Loads points through an in-process node, which writes a checkpoint on shutdown. */
     private static void prepare(NodeConfig config, int points, int dimension) throws Exception {
         Random random = new Random(1);
         float[] vector = new float[dimension];
@@ -237,14 +240,14 @@ public final class StartMeasurement {
         System.out.printf("prepared %d points%n", points);
     }
 
-    /** A load that has just ended is not what a start usually finds. */
+    /** Waits for indexing to finish, because a typical restart has no indexing backlog. */
     private static void awaitLinked(GrapeNode node) throws Exception {
         HttpRequest metrics =
                 HttpRequest.newBuilder(URI.create(node.httpUrl() + "/metrics")).build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             while (!http.send(metrics, HttpResponse.BodyHandlers.ofString())
                     .body()
-                    .contains("grape_index_tail_points 0.0")) {
+                    .contains("grape_unindexed_points 0.0")) {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
             }
         }
@@ -258,7 +261,7 @@ public final class StartMeasurement {
     private static void run(String script) throws Exception {
         int status = new ProcessBuilder("sh", "-c", script).inheritIO().start().waitFor();
         if (status != 0) {
-            throw new IllegalStateException("status " + status + " of: " + script);
+            throw new IllegalStateException("command exited with status " + status + ": " + script);
         }
     }
 }

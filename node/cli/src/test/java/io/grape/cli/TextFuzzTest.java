@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whatever stands in the files that people write, the configuration, the keys and the record of a local cluster: what they mean, or a
- * refusal with a text. Never another failure, never without end. {@code -Dgrape.fuzz.factor=100} runs a hundred times as many.
+ * Fuzzes the parsers for configuration, API key and local cluster files. Every input must either parse or be rejected
+ * with a message; any other exception or a hang is a bug. {@code -Dgrape.fuzz.factor=100} runs 100 times as many
+ * iterations.
  */
 @Tag("fuzz")
 class TextFuzzTest {
@@ -68,7 +69,7 @@ class TextFuzzTest {
     @TempDir
     private Path directory;
 
-    /** Reads a file; nothing but a refusal may come out of it. */
+    /** The parser under test. */
     @FunctionalInterface
     private interface Reader {
         void read(Path file) throws IOException;

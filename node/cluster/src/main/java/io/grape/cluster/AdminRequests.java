@@ -5,9 +5,9 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 
-/** Takes requests of operators that are no writes of a client. Thread: the inbound agent's. */
+/** Handles admin requests that do not go through the client write path. Called only on the inbound agent's thread. */
 public interface AdminRequests {
-    /** A node that knows none. */
+    /** Rejects every request as unsupported. */
     AdminRequests NONE = new AdminRequests() {
         @Override
         public ErrorCode changePlacement(RequestView request) {
@@ -27,10 +27,10 @@ public interface AdminRequests {
     ErrorCode queryPlacement(RequestView request);
 
     /**
-     * Answers what had to wait.
+     * Completes pending requests whose outcome is now known.
      *
-     * @param nowNs monotonic
-     * @return work done
+     * @param nowNs monotonic time in nanoseconds
+     * @return the amount of work done
      */
     @HotPath
     default int doWork(long nowNs) {

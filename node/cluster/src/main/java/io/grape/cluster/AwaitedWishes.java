@@ -8,14 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Wishes of operators that a leader has proposed: each is answered once the log has it, so that no leader takes one with it.
+ * Tracks proposed admin requests. Each is acknowledged only after it is committed and applied, so a leader change
+ * cannot lose an acknowledged request.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the inbound agent's thread.
  *
- * @param <S> what the log makes of wishes
+ * @param <S> the replicated state that the requests modify
  */
 public final class AwaitedWishes<S> {
-    /** After which a wish that the log does not have yet is to be asked for again. */
+    /** A request that is not applied within this time fails with a retryable error. */
     private static final long AGAIN_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final ArrayDeque<Wish<S>> wishes = new ArrayDeque<>();
@@ -23,39 +24,39 @@ public final class AwaitedWishes<S> {
     private record Wish<S>(Asker asker, Predicate<S> isDone, Runnable answer, long sinceNs) {}
 
     /**
-     * Who hears of it.
+     * The recipient of a response.
      *
-     * @param sessionId     the client's
-     * @param correlationId of its request
-     * @param replies       where answers go
+     * @param sessionId client session id
+     * @param correlationId correlation id of the request
+     * @param replies sends the response
      */
     public record Asker(long sessionId, long correlationId, ResponseSender replies) {}
 
     /**
-     * Adds one that was proposed.
+     * Registers a request that has been proposed.
      *
-     * @param asker  who hears of it
-     * @param isDone whether a state shows it
-     * @param answer sends the answer
-     * @param nowNs  monotonic
+     * @param asker recipient of the response
+     * @param isDone tests whether a state reflects the request
+     * @param answer sends the success response
+     * @param nowNs monotonic time in nanoseconds
      */
     public void add(Asker asker, Predicate<S> isDone, Runnable answer, long nowNs) {
         wishes.add(new Wish<>(asker, isDone, answer, nowNs));
     }
 
-    /** Returns whether nobody waits. */
+    /** Returns whether no requests are pending. */
     @HotPath
     public boolean isEmpty() {
         return wishes.isEmpty();
     }
 
     /**
-     * Answers the wishes that the state shows, and those that may be lost.
+     * Acknowledges applied requests, and fails those that timed out or were interrupted by a leader change.
      *
-     * @param state    as applied
-     * @param isLeader whether this node still leads the group that was asked
-     * @param nowNs    monotonic
-     * @return how many were answered
+     * @param state the applied state
+     * @param isLeader whether this node still leads the group to which the requests were proposed
+     * @param nowNs monotonic time in nanoseconds
+     * @return the number of requests completed
      */
     public int answer(S state, boolean isLeader, long nowNs) {
         int before = wishes.size();
@@ -64,7 +65,7 @@ public final class AwaitedWishes<S> {
                 wish.answer().run();
                 return true;
             }
-            // Whoever leads next may have it in its log or not: asking again does no harm.
+            // The next leader's log may or may not contain the request. A retry is safe in both cases.
             boolean isLost = !isLeader || nowNs - wish.sinceNs() > AGAIN_NS;
             if (isLost) {
                 Asker asker = wish.asker();

@@ -3,16 +3,16 @@ package io.grape.cluster;
 import io.grape.platform.HotPath;
 
 /**
- * Something that a node does now and then on its own account, mostly by proposing entries: the inbound agent's thread is the
- * only one that may put anything into the pipeline. Must not block.
+ * A recurring background task, typically one that proposes log entries. Tasks run on the inbound agent's thread,
+ * which is the pipeline's only producer, and must not block.
  */
 @FunctionalInterface
 public interface InboundDuty {
     /**
-     * Does what is due.
+     * Performs any work that is due.
      *
-     * @param nowNs monotonic
-     * @return work done
+     * @param nowNs monotonic time in nanoseconds
+     * @return the amount of work done
      */
     @HotPath
     int doWork(long nowNs);

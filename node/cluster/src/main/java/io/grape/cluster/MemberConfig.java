@@ -1,11 +1,11 @@
 package io.grape.cluster;
 
 /**
- * One node of a cluster.
+ * The id and address of a cluster member.
  *
- * @param nodeId   unique in the cluster, 0 to 32,767
- * @param endpoint host:port of its one UDP port; all streams share it
- * @param joining  whether it was added to a cluster that others formed
+ * @param nodeId unique id within the cluster, from 0 to 32,767
+ * @param endpoint {@code host:port} of the node's UDP port, which all streams share
+ * @param joining whether the node was added after the cluster was bootstrapped
  */
 public record MemberConfig(int nodeId, String endpoint, boolean joining) {
     /** Largest valid node id. */
@@ -14,7 +14,7 @@ public record MemberConfig(int nodeId, String endpoint, boolean joining) {
     /** Maximum length of a DNS name, plus a colon and a port. */
     private static final int MAX_ENDPOINT_LENGTH = 253 + 6;
 
-    /** One of the first members. */
+    /** Creates the configuration of an initial cluster member. */
     public MemberConfig(int nodeId, String endpoint) {
         this(nodeId, endpoint, false);
     }

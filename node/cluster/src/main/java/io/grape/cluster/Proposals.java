@@ -4,14 +4,14 @@ import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRing;
 import org.agrona.DirectBuffer;
 
-/** Takes commands that the node itself proposes. Thread: the inbound agent's. */
+/** Proposes commands that originate in the node rather than in a client. Called only on the inbound agent's thread. */
 @FunctionalInterface
 public interface Proposals {
     /**
-     * Queues a command for a group; one that this node does not lead drops it, so every command is proposed again until its
-     * effect is seen.
+     * Queues a command for a group. The command is dropped if this node does not lead the group, so callers must
+     * retry until they observe its effect.
      *
-     * @return false when there is no room now
+     * @return false if the queue is full
      */
     @HotPath
     boolean offer(int groupId, DirectBuffer command, int length);

@@ -7,7 +7,9 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
-/** Looks every millisecond at what goes on, on a thread that turns anyway. */
+/**
+ * Feeds write and search counters to the workload monitor at most once per millisecond. Runs on the pipeline thread.
+ */
 final class ActivityWatch implements Agent {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -18,9 +20,9 @@ final class ActivityWatch implements Agent {
     private long lookedNs;
 
     /**
-     * @param activity     kept up to date
-     * @param writtenBytes position of the journal
-     * @param searches     that were asked for
+     * @param activity the monitor to update
+     * @param writtenBytes supplies the journal's write position
+     * @param searches supplies the total number of searches
      */
     ActivityWatch(Activity activity, LongSupplier writtenBytes, LongSupplier searches, NanoClock clock) {
         this.activity = activity;
@@ -43,6 +45,6 @@ final class ActivityWatch implements Agent {
 
     @Override
     public String roleName() {
-        return "activity";
+        return "workload";
     }
 }

@@ -9,8 +9,8 @@ import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Agents whose work follows from what is written to the journal: they have every turn for a while after a write, and few otherwise. To find
- * nothing to do, they look at memory that has left the caches since the thread last woke. One thread.
+ * Runs agents whose work results from journal writes: on every duty cycle for a period after a write, and
+ * infrequently otherwise. This saves an idle node the cache misses of polling them on each wakeup. Not thread-safe.
  */
 final class AfterWrites extends CompositeAgent {
     /** Long enough for an entry to be committed and applied. */
@@ -25,8 +25,8 @@ final class AfterWrites extends CompositeAgent {
     private long turnNs;
 
     /**
-     * @param written position of the journal
-     * @param clock   monotonic
+     * @param written supplies the journal's write position
+     * @param clock monotonic clock
      */
     AfterWrites(List<Agent> agents, LongSupplier written, NanoClock clock) {
         super(agents);

@@ -7,16 +7,19 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Says when the apply thread is to be woken: at once for entries that a client may wait for, and for others no sooner than a pause after the last
- * time. A follower hears of a commit with the next append, so its apply thread would take a processor just when that append is to be forced
- * (docs/adr/0113).
+ * Decides when to wake the apply thread: immediately if a client may be waiting, and otherwise at a limited rate. A
+ * follower receives the commit index with the next append, so an immediate wakeup would compete for a CPU with the
+ * fsync of that append.
  *
- * <p>Clients wait for what this node leads, and for everything while it is read from. Thread: the pipeline's, behind the consensus agent.
+ * <p>Clients may be waiting on the groups that this node leads, and on any group while the node is serving reads.
+ * Runs on the pipeline thread, after the consensus agent.
  */
 final class ApplyAlarm implements Agent {
     static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(8);
 
-    /** As long as a read may wait for its position. */
+    /**
+     * Wakeups stay immediate for this long after a read, which is the longest that a read waits for its log position.
+     */
     static final long READ_LASTS_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongSupplier publications;
@@ -32,10 +35,10 @@ final class ApplyAlarm implements Agent {
     private boolean isRinging;
 
     /**
-     * @param publications    how often any group had something new to apply
-     * @param ledPublications how often one that this node leads
-     * @param reads           that have come to this node
-     * @param clock           monotonic
+     * @param publications counts how often any group has published newly committed entries
+     * @param ledPublications the same count, for the groups that this node leads
+     * @param reads counts the reads received by this node
+     * @param clock monotonic clock
      */
     ApplyAlarm(LongSupplier publications, LongSupplier ledPublications, LongSupplier reads, NanoClock clock) {
         this.publications = publications;
@@ -46,7 +49,10 @@ final class ApplyAlarm implements Agent {
         this.readNs = rungNs - READ_LASTS_NS;
     }
 
-    /** Returns 1 when it begins to ring: other threads are woken only after a turn with work. */
+    /**
+     * Returns 1 when it requests a wakeup, because the pipeline wakes other threads only after a duty cycle that did
+     * work.
+     */
     @Override
     @HotPath
     public int doWork() {
@@ -72,7 +78,7 @@ final class ApplyAlarm implements Agent {
         return 1;
     }
 
-    /** Returns whether it has rung since this was last asked. */
+    /** Returns whether a wakeup is pending, and clears it. */
     @HotPath
     boolean hasRung() {
         boolean hasRung = isRinging;
@@ -82,6 +88,6 @@ final class ApplyAlarm implements Agent {
 
     @Override
     public String roleName() {
-        return "apply-alarm";
+        return "apply-notifier";
     }
 }

@@ -118,10 +118,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wires a node together: the one place that knows every part.
+ * Creates a node's components, connects them and starts their threads.
  *
- * <p>What must be closed is pushed on a stack as soon as it exists, threads last, so that a start that fails half way
- * leaves nothing behind.
+ * <p>Each resource is pushed on a stack as soon as it is created, threads last, so that a failed start can be cleaned
+ * up completely.
  */
 final class Assembly {
     private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
@@ -162,14 +162,14 @@ final class Assembly {
         this.config = config;
         this.fatal = fatal;
         this.resources = resources;
-        // A group's log begins with this one, whatever group 0 has made of it since.
+        // Every group's log starts from the initial table, regardless of later changes in the metadata group.
         this.firstTable = FirstTable.of(config.groups().shards(), config.groupCount(), config.founders());
         this.router = new ShardRouter(firstTable);
         this.checkpointResources = keep(checkpointResources());
         this.status = assemble();
     }
 
-    /** Starts everything; what must be closed is on the stack, also when this throws. */
+    /** Builds and starts the node. The caller must close {@code resources}, even if this method throws. */
     static Assembly start(
             NodeConfig config,
             Formation formation,
@@ -180,7 +180,7 @@ final class Assembly {
         return new Assembly(config, formation, seams, fatal, resources, instruments);
     }
 
-    /** Returns the consensus state of group 0 for other threads. */
+    /** Returns a thread-safe view of the metadata group's Raft status. */
     GroupStatus status() {
         return status;
     }
@@ -192,13 +192,12 @@ final class Assembly {
 
     private GroupStatus assemble() {
         DataDirectory data = openDataDirectory();
-        // Sockets and the driver need nothing of the disk, and clients wait for both.
+        // The transport does not depend on storage, so open it in parallel with recovery.
         OpeningStreams streams = keep(OpeningStreams.begin(
                 "grape-" + config.nodeId() + "-open-streams", this::openTransport));
         CollectionStores stores = startStores(data, instruments.budget());
         Journal journal = keep(openJournal(data, seams.files()));
-        // A clean stop leaves nothing to the operating system, whatever the policy: this runs before the journal
-        // closes.
+        // Sync the journal just before it closes, so that a clean shutdown is durable under every sync policy.
         resources.push(journal::force);
         SessionRegistry registry = new SessionRegistry(instruments.requests());
         List<GroupParts> parts = openGroups(data, stores, registry, journal);
@@ -292,9 +291,9 @@ final class Assembly {
     }
 
     /**
-     * Makes a group's state machine.
+     * Creates a group's state machine.
      *
-     * @param applied of the thread that applies the entries of all groups
+     * @param applied the apply thread's recorder, shared by all groups
      */
     private StateMachine stateMachine(
             int groupId, CollectionStores stores, SessionRegistry registry, ReplyRecorder applied) {
@@ -340,7 +339,7 @@ final class Assembly {
     private GroupParts openGroup(int groupId, GroupCheckpoints.Setup setup, NodeLife life) {
         GroupCheckpoints checkpoints = openCheckpoints(setup);
         if (groupId > config.groupCount()) {
-            // A backup names every group that the table names: one that is made later must not be without a checkpoint.
+            // A backup needs a checkpoint for every group in the shard table, including groups created after bootstrap.
             checkpoints.request();
         }
         return new GroupParts(
@@ -436,7 +435,7 @@ final class Assembly {
                 config.limits().maxMessageLength());
     }
 
-    /** Only {@code force} makes a reply wait for the disk; the others count what is written. */
+    /** Only the {@code force} policy waits for fsync. The others treat written data as durable. */
     private LongSupplier durablePosition(Journal journal, ForceAgent force) {
         return isForced() ? force::durablePosition : journal::writtenPosition;
     }
@@ -462,10 +461,13 @@ final class Assembly {
     }
 
     Path driverDirectory() {
-        return Objects.requireNonNull(driverDirectory, "the node has no transport yet");
+        return Objects.requireNonNull(driverDirectory, "the transport has not been opened yet");
     }
 
-    /** Stops leading before the threads stop, so that clients see no election timeout; waits no longer than two of them. */
+    /**
+     * Transfers leadership before the threads stop, so that clients need not wait for an election. Waits at most two
+     * election timeouts.
+     */
     private void handOver(Handover handover) {
         if (fatal.failure() != null) {
             return;
@@ -474,7 +476,7 @@ final class Assembly {
         try {
             if (!handover.await(
                     TimeUnit.MILLISECONDS.toNanos(2L * config.timing().electionTimeoutMs()))) {
-                LOG.warn("node={} stops as leader: no other member took over in time", config.nodeId());
+                LOG.warn("Leadership transfer timed out, stopping anyway: node={}", config.nodeId());
             }
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

@@ -17,22 +17,22 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * A node's directory: locked by one process, marked with whose it is, and counting its lives.
+ * A node's data directory. Holds an exclusive lock on it and maintains its identity file.
  *
  * <pre>
- * node.lock       held while a process uses the directory; node.lock.guard beside it
- * node.identity   text, one key=value a line: format, node, disk, incarnation, shards, groups, crc
- * journal/        the log
- * checkpoints/    for each group what its stores held at an index; the log goes on from there
- * collections/    for each group its vectors; brought back to the checkpoint at start
+ * node.lock       locked while a process uses the directory, together with node.lock.guard
+ * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, crc
+ * journal/        the Raft logs of all groups
+ * checkpoints/    each group's checkpoints, from which log replay starts
+ * collections/    each group's stores, rolled back to the checkpoint at startup
  * </pre>
  *
- * <p>The disk is a number drawn when the directory is made: it is what a member of a group is bound to, so that a directory
- * that was emptied, or another one under the same node id, is not taken for it. The incarnation rises with every start, so
- * that peers can tell a process from its past.
+ * <p>The storage id (key {@code disk}) is generated randomly when the directory is created. Raft membership is bound
+ * to it, so a wiped or replaced directory cannot pass for the original under the same node id. The incarnation
+ * increases on every start, so that peers can distinguish the current process from earlier ones.
  */
 public final class DataDirectory implements AutoCloseable {
-    /** Format of the directory that this version writes and reads. */
+    /** The directory format version that this release reads and writes. */
     public static final int FORMAT = 3;
 
     private static final String IDENTITY = "node.identity";
@@ -43,19 +43,19 @@ public final class DataDirectory implements AutoCloseable {
     private final Identity identity;
 
     /**
-     * Whose the directory is.
+     * The contents of the identity file.
      *
-     * @param diskId      positive
-     * @param incarnation from 1
-     * @param shape       what the cluster was formed with
+     * @param diskId the storage id, always positive
+     * @param incarnation the start count, from 1
+     * @param shape the cluster's bootstrap parameters
      */
     private record Identity(long diskId, long incarnation, Shape shape) {}
 
     /**
-     * What a cluster is formed with; it stays with the data.
+     * The parameters that are fixed at cluster bootstrap and stored with the data.
      *
      * @param shards number of shards
-     * @param groups number of data groups
+     * @param groups initial number of data groups
      */
     public record Shape(int shards, int groups) {}
 
@@ -65,16 +65,17 @@ public final class DataDirectory implements AutoCloseable {
         this.identity = identity;
     }
 
-    /** As {@link #open(Path, int, Shape)}, with the default number of shards and one group. */
+    /** Opens the directory with the default shard count and one data group. */
     public static DataDirectory open(Path path, int nodeId) {
         return open(path, nodeId, new Shape(ShardTable.DEFAULT_SHARD_COUNT, 1));
     }
 
     /**
-     * Makes or opens a node's directory.
+     * Creates or opens a data directory, locks it and increments its incarnation.
      *
-     * @param shape written into a new directory; an old one must have the same
-     * @throws GrapeException DATA_LOCKED, DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED or DATA_CORRUPT
+     * @param shape stored in a new directory, and checked against an existing one
+     * @throws GrapeException with DATA_LOCKED, DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED, DATA_CORRUPT or
+     *     INVALID_CONFIGURATION
      */
     public static DataDirectory open(Path path, int nodeId, Shape shape) {
         try {
@@ -83,7 +84,7 @@ public final class DataDirectory implements AutoCloseable {
             if (lock == null) {
                 throw new GrapeException(
                         ErrorCode.DATA_LOCKED,
-                        "another process uses " + path + ": stop it, or give this node a directory of its own");
+                        path + " is locked by another process: stop that process, or use a different data directory");
             }
             try {
                 requireNoCopyUnderWay(path);
@@ -94,7 +95,7 @@ public final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot use " + path + ": " + ex, ex);
+                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot open data directory " + path + ": " + ex, ex);
         }
     }
 
@@ -102,9 +103,7 @@ public final class DataDirectory implements AutoCloseable {
         if (Files.exists(path.resolve(CheckpointCopy.UNFINISHED))) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    path
-                            + " holds a part of a copy that did not end: remove it, and copy or restore again. Nothing was "
-                            + "changed");
+                    path + " contains an incomplete copy: delete it, then copy or restore again. No data was modified");
         }
     }
 
@@ -118,23 +117,18 @@ public final class DataDirectory implements AutoCloseable {
             if (format > FORMAT) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " was written by format " + format + ", this version reads up to " + FORMAT
-                                + ": run the newer version, or use another directory");
+                        path + " has format version " + format + ", but this release supports up to " + FORMAT + ": upgrade Grape, or use a different data directory");
             }
             if (format < FORMAT) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " was written by format " + format
-                                + ", which kept everything in one group; this version "
-                                + "reads format " + FORMAT + ": start it on an empty directory and write the points "
-                                + "again, or go on with the version that wrote it. Nothing was changed");
+                        path + " has the obsolete single-group format " + format + ", but this release requires format " + FORMAT + ": ingest the points again into an empty directory, or keep using the older release." + " No data was modified");
             }
             long owner = number(file, identity, "node");
             if (owner != nodeId) {
                 throw new GrapeException(
                         ErrorCode.DATA_OWNED_BY_OTHER_NODE,
-                        path + " belongs to node " + owner + ", not to node " + nodeId
-                                + ": check node.id and data.directory; using it would let one node vote as another");
+                        path + " belongs to node " + owner + ", not to node " + nodeId + ": check node.id and data.directory");
             }
             incarnation = number(file, identity, "incarnation") + 1;
             diskId = number(file, identity, "disk");
@@ -142,9 +136,7 @@ public final class DataDirectory implements AutoCloseable {
             if (!formed.equals(shape)) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
-                        path + " belongs to a cluster of " + formed.shards() + " shards and " + formed.groups()
-                                + " groups, not of " + shape.shards() + " and " + shape.groups()
-                                + ": set cluster.shards and cluster.groups to what the cluster was formed with");
+                        path + " was created with " + formed.shards() + " shards and " + formed.groups() + " groups, but the configuration has " + shape.shards() + " and " + shape.groups() + ": set cluster.shards and cluster.groups to the original values");
             }
         }
         diskId = diskId == 0 ? drawDiskId() : diskId;
@@ -154,7 +146,7 @@ public final class DataDirectory implements AutoCloseable {
         return new Identity(diskId, incarnation, shape);
     }
 
-    /** Draws 59 bits, never 0, so that the number has at most the 18 digits that {@link #number} reads. */
+    /** Generates a positive id from 59 random bits, which fits in the 18 digits that {@link #number} accepts. */
     private static long drawDiskId() {
         return 1 + (new SecureRandom().nextLong() >>> 5);
     }
@@ -170,15 +162,13 @@ public final class DataDirectory implements AutoCloseable {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         int crcAt = text.indexOf(CRC);
         if (crcAt >= 0) {
-            // A file without it is of an earlier version.
+            // Files written by earlier versions have no checksum.
             String expected = crc(text.substring(0, crcAt));
             String found = text.substring(crcAt + CRC.length()).trim();
             if (!expected.equals(found)) {
                 throw new GrapeException(
                         ErrorCode.DATA_CORRUPT,
-                        file + " is damaged at offset " + crcAt + ": expected checksum " + expected + ", found " + found
-                                + ": restore it, or move the directory away and let the node copy its data from its"
-                                + " peers");
+                        file + " is corrupt at offset " + crcAt + ": expected checksum " + expected + ", found " + found + "; restore the file, or move the directory aside and rebuild the node from its peers");
             }
         }
         for (String line : text.split("\n", -1)) {
@@ -196,43 +186,42 @@ public final class DataDirectory implements AutoCloseable {
         if (value == null || !value.matches("\\d{1,18}")) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    file + " has no whole number for '" + key + "' (found: " + value
-                            + "): restore it, or move the directory away and let the node copy its data from its peers");
+                    file + " has no valid integer for '" + key + "' (found: " + value + "); restore the file, or move the directory aside and rebuild the node from its peers");
         }
         return Long.parseLong(value);
     }
 
-    /** Returns where the journal lies. */
+    /** Returns the journal directory. */
     public Path journal() {
         return path.resolve("journal");
     }
 
-    /** Returns where the vectors of all groups lie. */
+    /** Returns the parent directory of all groups' collection stores. */
     public Path collections() {
         return path.resolve("collections");
     }
 
-    /** Returns where a group's vectors lie. */
+    /** Returns the directory of a group's collection stores. */
     public Path collections(int groupId) {
         return collections().resolve(Integer.toString(groupId));
     }
 
-    /** Returns where a group's checkpoints lie. */
+    /** Returns a group's checkpoint directory. */
     public Path checkpoints(int groupId) {
         return path.resolve("checkpoints").resolve(Integer.toString(groupId));
     }
 
-    /** Returns the number of this life of the node, beginning with 1. */
+    /** Returns the current incarnation, which is 1 on the first start. */
     public long incarnation() {
         return identity.incarnation();
     }
 
-    /** Returns the number that was drawn when the directory was made, positive. */
+    /** Returns the positive random id generated when the directory was created. */
     public long diskId() {
         return identity.diskId();
     }
 
-    /** Returns what the cluster was formed with. */
+    /** Returns the cluster's bootstrap parameters. */
     public Shape shape() {
         return identity.shape();
     }
@@ -243,7 +232,7 @@ public final class DataDirectory implements AutoCloseable {
             lock.close();
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.RETRY, ErrorCode.IO_FAILURE, "cannot release " + path + ": " + ex, ex);
+                    FaultException.Severity.RETRY, ErrorCode.IO_FAILURE, "cannot unlock data directory " + path + ": " + ex, ex);
         }
     }
 }

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * A node inside the caller's process, and a client that speaks to it over shared memory.
+ * Runs a node in the caller's process, with a client connected to it through shared memory.
  *
- * <p>It is the same node and the same client as over the network: every write is in the journal and, by the sync policy, on
- * disk before it is acknowledged. Alone it is a cluster of one; with a configuration that names other members it is a full
- * replica of theirs, which other clients reach as well. The process needs the flags of {@code bin/jvm-flags}. Any thread.
+ * <p>The node gives the same guarantees as a standalone one: every write is journaled, and synced according to the
+ * sync policy, before it is acknowledged. By default it forms a single-node cluster. If its configuration lists other
+ * members, it is a regular member of that cluster and also serves remote clients.
+ *
+ * <p>The JVM must be started with the flags in {@code bin/jvm-flags}. Thread-safe.
  */
 public final class EmbeddedGrape implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
@@ -32,10 +34,10 @@ public final class EmbeddedGrape implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster of one on a free loopback port.
+     * Starts a single-node cluster on a free loopback port.
      *
-     * @param dataDirectory where its data lie, or will
-     * @throws io.grape.codecs.GrapeException DATA_LOCKED, DISK_SPACE and what else keeps a node from starting
+     * @param dataDirectory the data directory, which is created if it does not exist
+     * @throws io.grape.codecs.GrapeException if the node cannot start, for example with DATA_LOCKED or DISK_SPACE
      */
     public static EmbeddedGrape start(Path dataDirectory) {
         try {
@@ -44,32 +46,32 @@ public final class EmbeddedGrape implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "no UDP port is free on loopback: " + none,
+                    "cannot find a free UDP port on the loopback interface: " + none,
                     none);
         }
     }
 
     /**
-     * Starts a node of any configuration. With other members it waits until the cluster answers: until a client gets a session,
-     * which needs this node alone; writes need the majority.
+     * Starts a node and waits for the client to open a session. Opening a session needs only this node, but writes
+     * need a quorum.
      *
-     * @param config of the node
-     * @throws io.grape.codecs.GrapeException PORT_IN_USE and what else keeps a node from starting
+     * @param config the node configuration
+     * @throws io.grape.codecs.GrapeException if the node cannot start, for example with PORT_IN_USE
      */
     public static EmbeddedGrape start(NodeConfig config) {
         return start(config, UnaryOperator.identity());
     }
 
     /**
-     * As {@link #start(NodeConfig)}, with a client of other limits.
+     * Like {@link #start(NodeConfig)}, with custom client settings.
      *
-     * @param config  of the node
-     * @param tuning  changes what the client is built with; its endpoints are set already
+     * @param config the node configuration
+     * @param tuning adjusts the client configuration, whose connection settings are already filled in
      */
     public static EmbeddedGrape start(NodeConfig config, UnaryOperator<ClientConfig.Builder> tuning) {
         GrapeNode node = GrapeNode.launch(config);
         try {
-            // Groups that other members lead answer over the network.
+            // Leaders on other nodes send their responses over the network.
             ClientConfig.Builder builder = ClientConfig.builder()
                     .ipc(node.driverDirectory())
                     .responseHost(SourceAddress.towards(List.of(config.endpoint())))
@@ -82,12 +84,12 @@ public final class EmbeddedGrape implements AutoCloseable {
         }
     }
 
-    /** Returns the client; this closes it. */
+    /** Returns the client, which is closed by {@link #close}. */
     public GrapeClient client() {
         return client;
     }
 
-    /** Returns the node; this closes it. */
+    /** Returns the node, which is closed by {@link #close}. */
     public GrapeNode node() {
         return node;
     }

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an agent threw: the node must stop, because its memory and its disk may no longer agree.
+ * Stops the node when an agent throws, because its in-memory and on-disk state may have diverged.
  *
- * <p>The first failure is kept as the node's last word; the agent that failed does no more work. Any thread.
+ * <p>The failing agent is terminated, and the first failure is reported as the cause of the shutdown. Thread-safe.
  */
 final class FatalHandler implements ErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FatalHandler.class);
@@ -22,9 +22,7 @@ final class FatalHandler implements ErrorHandler {
     private final CountDownLatch stopped;
     private final NoRoom noRoom;
 
-    /**
-     * @param stopped released when the node must stop
-     */
+    /** @param stopped counted down when the node must stop */
     FatalHandler(CountDownLatch stopped, NoRoom noRoom) {
         this.noRoom = noRoom;
         this.stopped = stopped;
@@ -36,7 +34,10 @@ final class FatalHandler implements ErrorHandler {
         throw new AgentTerminationException(failure);
     }
 
-    /** Notes a failure of a thread that is no agent's, and lets the node stop. Returns what counts of it. */
+    /**
+     * Records a failure from any thread and signals shutdown. Returns the failure after unwrapping and classifying
+     * it.
+     */
     Throwable stop(Throwable thrown) {
         Throwable cause = thrown.getCause();
         Throwable failure = thrown instanceof AgentTerminationException && cause != null ? cause : thrown;
@@ -45,13 +46,13 @@ final class FatalHandler implements ErrorHandler {
         }
         if (first.compareAndSet(null, failure)) {
             String code = failure instanceof GrapeException known ? known.code().name() : "INTERNAL";
-            LOG.error("node stops code={} text={}", code, failure.getMessage(), failure);
+            LOG.error("Fatal error, stopping node: code={} text={}", code, failure.getMessage(), failure);
         }
         stopped.countDown();
         return failure;
     }
 
-    /** Returns what stopped the node, or null. */
+    /** Returns the first failure, or null if there was none. */
     @Nullable
     Throwable failure() {
         return first.get();

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node.
+ * A running Grape node.
  *
- * <p>Any thread may use it. What it opens it closes in the opposite order; a failure of one of its threads releases
- * {@link #awaitShutdown}, and the owner then closes it.
+ * <p>Resources are closed in reverse order of creation. If one of the node's threads fails, {@link #awaitShutdown}
+ * throws and the caller must close the node. Thread-safe.
  */
 public final class GrapeNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrapeNode.class);
@@ -40,27 +40,29 @@ public final class GrapeNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node: recovers its journal, opens its streams, and starts its threads.
+     * Starts a node: recovers its journal, opens its transport and starts its threads.
      *
-     * @throws GrapeException with the code of what is in the way: PORT_IN_USE, DATA_OWNED_BY_OTHER_NODE, DISK_SPACE ...
+     * @throws GrapeException if the node cannot start, for example with PORT_IN_USE, DATA_OWNED_BY_OTHER_NODE or
+     *     DISK_SPACE
      */
     public static GrapeNode launch(NodeConfig config) {
         return launch(config, Formation.ALL_MEMBERS);
     }
 
     /**
-     * As {@link #launch(NodeConfig)}, saying when a node on a new data directory may vote.
+     * Like {@link #launch(NodeConfig)}, with an explicit bootstrap policy.
      *
-     * @param formation anything but ALL_MEMBERS can lose acknowledged writes if what the operator vouches for is wrong
+     * @param formation determines when a node with a new data directory may vote; misuse of any policy other than
+     *     {@code ALL_MEMBERS} can lose acknowledged writes
      */
     public static GrapeNode launch(NodeConfig config, Formation formation) {
         return launch(config, formation, NodeSeams.NONE);
     }
 
     /**
-     * As {@link #launch(NodeConfig, Formation)}, with faults.
+     * Like {@link #launch(NodeConfig, Formation)}, with support for fault injection.
      *
-     * @param seams what stands between the node and the world
+     * @param seams the network faults, file system and clock to use
      */
     public static GrapeNode launch(NodeConfig config, Formation formation, NodeSeams seams) {
         NodeThreads.requireProcessors(config.aeron());
@@ -71,7 +73,7 @@ public final class GrapeNode implements AutoCloseable {
             node.resources.push(instruments);
             node.assembly = Assembly.start(config, formation, seams, node.fatal, node.resources, instruments);
         } catch (RuntimeException | Error ex) {
-            // An error too: a process that embeds the node without the flags that it needs goes on without it.
+            // Clean up after an Error too: an embedding process that lacks the required JVM flags keeps running.
             node.closeQuietly(ex);
             if (node.noRoom.explains(ex)) {
                 throw node.noRoom.fault(ErrorCode.DISK_SPACE, ex);
@@ -79,7 +81,7 @@ public final class GrapeNode implements AutoCloseable {
             throw ex;
         }
         LOG.info(
-                "node started id={} endpoint={} members={} data={} sync={}",
+                "Node started: id={} endpoint={} members={} data={} sync={}",
                 config.nodeId(),
                 config.endpoint(),
                 config.members().size(),
@@ -88,12 +90,12 @@ public final class GrapeNode implements AutoCloseable {
         return node;
     }
 
-    /** Returns what the node was told. */
+    /** Returns the node's configuration. */
     public NodeConfig config() {
         return config;
     }
 
-    /** Returns where the HTTP server listens, or null if the node has none. */
+    /** Returns the URL of the HTTP server, or null if it is disabled. */
     public @Nullable String httpUrl() {
         return instruments == null ? null : instruments.url();
     }
@@ -103,17 +105,19 @@ public final class GrapeNode implements AutoCloseable {
         return version == null ? "development" : version;
     }
 
-    /** Returns the leader of group 0 as known here, or -1. */
+    /** Returns the node id of the metadata leader, or -1 if unknown. */
     public int leaderNodeId() {
         return assembly == null ? -1 : assembly.status().leaderNodeId();
     }
 
-    /** Returns what became of the checkpoints of one of the node's groups. */
+    /** Returns the checkpoint counters of a local group. */
     CheckpointCounters checkpointCounters(int groupId) {
         return started().checkpoints().get(groupId).counters();
     }
 
-    /** Returns where the files of the node's media driver lie: a client in the same machine may use it over shared memory. */
+    /**
+     * Returns the media driver's directory, through which clients on the same machine can connect over shared memory.
+     */
     public Path driverDirectory() {
         return started().driverDirectory();
     }
@@ -126,9 +130,9 @@ public final class GrapeNode implements AutoCloseable {
     }
 
     /**
-     * Waits until the node is closed or has failed.
+     * Waits until the node is closed or fails.
      *
-     * @throws GrapeException with the first failure of one of the node's threads
+     * @throws GrapeException with the first failure, if one of the node's threads failed
      */
     public void awaitShutdown() throws InterruptedException {
         stopped.await();
@@ -137,11 +141,11 @@ public final class GrapeNode implements AutoCloseable {
             throw known;
         }
         if (failure != null) {
-            throw new GrapeException(ErrorCode.INTERNAL, "a thread of the node failed: " + failure, failure);
+            throw new GrapeException(ErrorCode.INTERNAL, "a node thread failed: " + failure, failure);
         }
     }
 
-    /** Stops the threads, then closes what they used. Safe to call again, from any thread. */
+    /** Stops the threads, then closes their resources. Idempotent and thread-safe. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -155,12 +159,12 @@ public final class GrapeNode implements AutoCloseable {
         if (failed != null) {
             throw failed;
         }
-        LOG.info("node stopped id={}", config.nodeId());
+        LOG.info("Node stopped: id={}", config.nodeId());
     }
 
     /**
-     * Closes everything, on a thread that nobody interrupts: an interrupted one no longer waits for the node's threads to end, and would take
-     * away what they still read.
+     * Closes all resources on a separate thread. If the caller closed them and was interrupted, it would stop waiting
+     * for the node's threads and release memory that they are still reading.
      */
     private @Nullable RuntimeException closeAll() {
         AtomicReference<@Nullable RuntimeException> failed = new AtomicReference<>();
@@ -188,7 +192,7 @@ public final class GrapeNode implements AutoCloseable {
             } catch (Exception | Error ex) {
                 RuntimeException failure = ex instanceof RuntimeException known
                         ? known
-                        : new GrapeException(ErrorCode.IO_FAILURE, "while stopping: " + ex, ex);
+                        : new GrapeException(ErrorCode.IO_FAILURE, "failed to close a resource during shutdown: " + ex, ex);
                 if (first == null) {
                     first = failure;
                 } else {

@@ -17,41 +17,41 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What there is of one group on this node, between the opening of its checkpoints and the wiring of the pipeline.
+ * The local components of one Raft group, held together while the node is being built.
  *
- * @param state       its state machine
- * @param checkpoints its checkpoints
- * @param applied     last index applied
- * @param raft        its consensus core
+ * @param state the state machine
+ * @param checkpoints the group's checkpoints
+ * @param applied the last applied index
+ * @param raft the Raft core
  */
 record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence applied, RaftGroup raft) {
     private static final int APPLY_BATCH = 256;
 
-    /** What a group waits for another one at most, but for one entry. */
+    /** How long a group may use the apply thread before yielding to the next. It may overrun by one entry. */
     private static final long APPLY_TURN_NS = TimeUnit.MICROSECONDS.toNanos(250);
 
     int groupId() {
         return raft.config().groupId();
     }
 
-    /** Returns the group as requests see it. */
+    /** Returns the view of the group used to serve requests. */
     HostedGroup hosted(GroupSlot slot) {
         return new HostedGroup(groupId(), state, applied::get, slot.status());
     }
 
-    /** Returns the group as metrics see it. */
+    /** Returns the view of the group used by metrics. */
     GroupView view(GroupSlot slot) {
         return new GroupView(groupId(), slot.status(), applied::get, state, checkpoints.counters());
     }
 
-    /** Returns the agent that applies the group's entries and captures its state. */
+    /** Creates the agent that applies the group's entries and captures its state for checkpoints. */
     Agent applySide(GroupSlot slot, NanoClock clock) {
         ApplyAgent.Turn turn = new ApplyAgent.Turn(APPLY_BATCH, APPLY_TURN_NS, clock);
         ApplyAgent apply = new ApplyAgent(slot.log(), slot.published(), applied, checkpoints.applier(), turn);
         return checkpoints.applySide(apply, applied);
     }
 
-    /** Returns what compacts the logs of all groups, for the pipeline's thread. */
+    /** Creates the agent that compacts the logs of all groups on the pipeline thread. */
     static Agent compaction(List<GroupParts> parts, NanoClock clock) {
         List<Agent> agents = parts.stream()
                 .map(part -> part.checkpoints().pipelineSide(part.raft()))
@@ -59,7 +59,7 @@ record GroupParts(StateMachine state, GroupCheckpoints checkpoints, Sequence app
         return Rounds.ofGroups("compaction", agents, slot -> false, new ReadySlots(agents.size()), clock);
     }
 
-    /** Returns what applies the entries of all groups. */
+    /** Creates the agent that applies the entries of all groups. */
     static Agent applySide(List<GroupParts> parts, GroupTable table, NanoClock clock) {
         List<Agent> agents = new ArrayList<>();
         for (int slot = 0; slot < parts.size(); slot++) {

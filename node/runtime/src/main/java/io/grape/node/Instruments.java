@@ -41,10 +41,10 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node's operators see: made before anything else of the node, so that probes are answered while it starts, and
- * told of each part as it comes to be.
+ * A node's metrics, health probes and HTTP endpoint. Created first so that probes work during startup; other
+ * components are registered as they are created.
  *
- * <p>Thread: the one that starts the node; what it hands out says its own threads.
+ * <p>Set up by the thread that starts the node. The objects that it returns document their own thread safety.
  */
 final class Instruments implements AutoCloseable {
     private final PrometheusRegistry registry = new PrometheusRegistry();
@@ -85,27 +85,27 @@ final class Instruments implements AutoCloseable {
         }
     }
 
-    /** Returns what requests are counted in. */
+    /** Returns the request metrics. */
     RequestMetrics requests() {
         return requests;
     }
 
-    /** Returns the budget of all stores. */
+    /** Returns the capacity budget shared by all stores. */
     NodeBudget budget() {
         return budget;
     }
 
-    /** Returns what forces are timed in. */
+    /** Returns the recorder of journal fsync latency. */
     LatencyRecorder forces() {
         return forces;
     }
 
     /**
-     * Returns an agent for the pipeline that times the progress of its groups.
+     * Creates a pipeline agent that measures the commit and apply latency of the groups.
      *
-     * @param hosted for which there is room here
-     * @param visited those that may have changed
-     * @param serves whether this node is a member of a group now
+     * @param hosted all group slots on this node
+     * @param visited the slots that may have changed
+     * @param serves tests whether this node is currently a member of a group
      */
     ProgressTimer progress(List<GroupView> hosted, ReadySlots visited, IntPredicate serves) {
         groups = List.copyOf(hosted);
@@ -115,13 +115,13 @@ final class Instruments implements AutoCloseable {
         return timer;
     }
 
-    /** Returns an agent for the pipeline that shows the progress of its groups as counters of the driver; after {@link #progress}. */
+    /** Creates a pipeline agent that publishes group progress as Aeron counters. Call after {@link #progress}. */
     AeronCounters counters(Journal journal, SessionRegistry sessions, NodeTransport transport, NanoClock clock) {
         return AeronCounters.of(
                 nodeId, groups, () -> journal.counters().batches(), sessions::size, transport::newCounter, clock);
     }
 
-    /** Takes in the parts of a node that has been put together. */
+    /** Registers the metrics of the fully built node and marks it as started. */
     void add(List<JournalView> journals, IngressMetrics ingress, ShardView shards) {
         new GroupMetrics(this::groups).register(registrar);
         new CheckpointMetrics(this::groups).register(registrar);
@@ -137,7 +137,7 @@ final class Instruments implements AutoCloseable {
         return groups.stream().filter(group -> isServed.test(group.groupId())).toList();
     }
 
-    /** Returns what hears of forces; a failed one ends the force agent with an exception, and with it the node. */
+    /** Returns a listener that records fsync latency. It rethrows sync failures, which stops the node. */
     ForceAgent.Listener forceListener() {
         return new ForceListener(forces);
     }
@@ -158,19 +158,19 @@ final class Instruments implements AutoCloseable {
         }
     }
 
-    /** Records a step of a checkpoint; blocks of an arriving snapshot are too many to be told one by one. */
+    /** Emits a JFR event for a checkpoint step. Incoming snapshot blocks are skipped because they are too numerous. */
     static void record(int groupId, CheckpointStep step) {
         if (step != CheckpointStep.INCOMING_BLOCK) {
             Events.checkpointStep(groupId, step.name());
         }
     }
 
-    /** Lets probes say that the node stops. */
+    /** Makes the health probes report that the node is stopping. */
     void stopping() {
         health.stopping();
     }
 
-    /** Returns where the HTTP server listens, or null without one. */
+    /** Returns the URL of the HTTP server, or null if it is disabled. */
     @Nullable
     String url() {
         return endpoint == null ? null : endpoint.url();

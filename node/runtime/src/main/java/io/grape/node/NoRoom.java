@@ -9,26 +9,26 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Tells a full disk from a defect, whichever part of a node met it. Any thread.
+ * Recognises failures caused by a full disk, in any component of the node. Thread-safe.
  *
- * @param directory of the node's data
- * @param freeBytes of its volume, now
+ * @param directory the node's data directory
+ * @param freeBytes supplies the current free space of its volume
  */
 record NoRoom(Path directory, LongSupplier freeBytes) {
-    /** Others may have given a little back since the failure. */
+    /** Above zero, because some space may have been freed since the failure. */
     private static final long NEXT_TO_NOTHING = 64L << 20;
 
     NoRoom(Path directory) {
         this(directory, directory.toFile()::getUsableSpace);
     }
 
-    /** Returns whether want of room is behind a failure. */
+    /** Returns whether the failure or one of its causes indicates a full disk. */
     boolean explains(Throwable failure) {
         boolean isIt = switch (failure) {
             case VectorsException store -> store.reason() == Reason.DISK_FULL;
-            // Java has no error numbers.
+            // Java does not expose errno.
             case IOException system -> String.valueOf(system.getMessage()).contains("No space left");
-            // A store into a mapping, which can fail although zeros were written there (docs/adr/0097).
+            // A write to a memory-mapped file can fault on a full disk, even if the region was zero-filled beforehand.
             case InternalError _ -> freeBytes.getAsLong() < NEXT_TO_NOTHING;
             default -> false;
         };
@@ -36,13 +36,15 @@ record NoRoom(Path directory, LongSupplier freeBytes) {
         return isIt || (cause != null && explains(cause));
     }
 
-    /** Returns such a failure with a code, what to do, and what the system said: a store takes any failed write for a full disk. */
+    /**
+     * Wraps the failure with an error code and a remedy. Includes the original cause, because stores report every
+     * failed write as a full disk.
+     */
     FaultException fault(ErrorCode code, Throwable failure) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 code,
-                "the disk of " + directory + " takes no more: make room and start the node again ("
-                        + failure.getMessage() + (failure.getCause() == null ? "" : "; " + failure.getCause()) + ")",
+                "the disk containing " + directory + " is full: free disk space and restart the node (" + failure.getMessage() + (failure.getCause() == null ? "" : "; " + failure.getCause()) + ")",
                 failure);
     }
 }

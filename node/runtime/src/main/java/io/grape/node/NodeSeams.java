@@ -7,13 +7,14 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Where tests put themselves between a node and the world. Given by the program that embeds the node, never by configuration.
+ * The external dependencies that tests replace to inject faults. They can be set only in code, never through
+ * configuration.
  *
- * @param links what goes wrong between this node and its peers
- * @param files the journal's file system, for a member of a cluster
- * @param clock monotonic, of consensus, sessions and checkpoints
+ * @param links network faults between this node and its peers
+ * @param files the journal's file operations; used only if the node has peers
+ * @param clock monotonic clock for consensus, sessions and checkpoints
  */
 public record NodeSeams(LinkFaults links, FileOps files, NanoClock clock) {
-    /** The world as it is. */
+    /** The real file system and clock, with no injected faults. */
     public static final NodeSeams NONE = new NodeSeams(LinkFaults.NONE, new PlatformFiles(), SystemNanoClock.INSTANCE);
 }

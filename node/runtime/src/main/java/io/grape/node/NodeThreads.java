@@ -27,28 +27,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the threads of a node wait, and which wakes which: a write passes from the driver to the pipeline, to the disk and back, to
- * the state machine and out through the driver, and none of them should sleep on while the one before it is done.
+ * Configures the idle strategies of a node's threads and the wakeups between them. A write passes through the driver,
+ * pipeline, sync and apply threads, and each stage wakes the next as soon as it has work for it.
  *
  * <pre>
- *   driver --&gt; pipeline --&gt; driver, force, apply, query
- *   force  --&gt; pipeline
+ *   driver --&gt; pipeline --&gt; driver, sync, apply, query
+ *   sync   --&gt; pipeline
  *   apply  --&gt; driver, pipeline
  *   query  --&gt; driver
  * </pre>
  *
- * <p>The driver is the pipeline's thread too where {@code aeron.driver-threads} says so, and then both wait in one.
+ * <p>If {@code aeron.driver-threads} places the driver on the pipeline thread, the two share one idle strategy.
  *
- * <p>Wired by the starting thread, before the threads run.
+ * <p>Configured by the thread that starts the node, before the other threads run.
  */
 final class NodeThreads {
-    /** What comes over the network, or from shared memory, comes without a wake. */
+    /** Park time for threads that must poll, because network or shared-memory input does not wake them. */
     private static final long REST_UNWOKEN_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** What is due by time is due in tens of milliseconds at the soonest. */
+    /** Park time for threads with timers, the shortest of which are tens of milliseconds. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Of a thread that has nothing to do by the time. */
+    /** Park time for threads without timers. */
     private static final long LONGEST_REST_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int GROUPS_A_REST = 64;
@@ -67,7 +67,7 @@ final class NodeThreads {
     NodeThreads(IdleMode mode, NodeTransport transport, SyncPolicy policy) {
         boolean forcesAtOnce = policy == SyncPolicy.FORCE;
         this.pipeline = transport.pollerIdle(mode);
-        // A short timer costs at every park, so only those set one who have work that goes by the time.
+        // A short timeout makes every park more expensive, so only threads with timed work use one.
         this.force = new WakeableIdle(mode, policy == SyncPolicy.ASYNC ? WakeableIdle.WOKEN_NS : REST_NS);
         this.apply = new WakeableIdle(mode, REST_NS);
         this.query = new WakeableIdle(mode, REST_NS);
@@ -87,41 +87,48 @@ final class NodeThreads {
         query.restsFor(LONGEST_REST_NS);
     }
 
-    /** Tells when the pipeline has nothing to do but to say, so often, that the node lives. */
+    /** Lets the pipeline sleep for {@code sleepNs} between liveness heartbeats while all groups hibernate. */
     void sleepWhen(BooleanSupplier allRest, long sleepNs) {
         pipeline.sleepsFor(sleepNs, allRest);
     }
 
-    /** Tells when the pipeline has made work for the force thread. */
+    /** Sets the condition under which the pipeline wakes the sync thread. */
     void forceWhen(BooleanSupplier hasWork) {
         pipeline.wakes(force, hasWork);
     }
 
-    /** Returns what tells when the pipeline has made work for the apply thread; it is to have its turns behind the consensus agent. */
+    /**
+     * Creates the agent that decides when the pipeline wakes the apply thread. It must run after the consensus agent.
+     */
     Agent applyAlarm(GroupTable groups, LongSupplier reads, NanoClock clock) {
-        // Of many groups, what is not urgent comes round in seconds anyway.
+        // With many groups, non-urgent work is scheduled only every few seconds anyway.
         apply.restsFor(restWith(groups.count(), REST_NS));
         ApplyAlarm alarm = new ApplyAlarm(groups::publications, groups::ledPublications, reads, clock);
         pipeline.wakes(apply, alarm::hasRung);
         return alarm;
     }
 
-    /** Tells when the pipeline has made work for the query thread. */
+    /** Sets the condition under which the pipeline wakes the query thread. */
     void queryWhen(BooleanSupplier hasWork) {
         pipeline.wakes(query, hasWork);
     }
 
-    /** How the thread that links points waits: nobody wakes it, and searches find what is not linked. */
+    /**
+     * Returns the idle strategy of an indexing thread. It needs no wakeup, because searches also scan unindexed rows.
+     */
     static IdleStrategy index(int groups) {
         return new BackoffIdleStrategy(0, 0, REST_UNWOKEN_NS, restWith(groups, INDEX_REST_NS));
     }
 
-    /** Who looks at every group when it wakes does so less often where there are many. */
+    /** Scales a park time with the group count, for threads that poll every group on each wakeup. */
     private static long restWith(int groups, long restNs) {
         return Math.min(restNs * Math.ceilDiv(groups, GROUPS_A_REST), LONGEST_REST_NS);
     }
 
-    /** How the upkeep thread waits: after every turn, and longer while no rows are walked through. */
+    /**
+     * Returns the monitor thread's idle strategy, which parks after every duty cycle, and for longer when no scan is
+     * running.
+     */
     static IdleStrategy upkeep(BooleanSupplier isWalking, int groups) {
         long restNs = restWith(groups, LONG_REST_NS);
         return new IdleStrategy() {
@@ -157,14 +164,14 @@ final class NodeThreads {
     }
 
     /**
-     * Refuses processors that this process may not use.
+     * Checks that this process may run on every processor in {@code threads.processors}.
      *
-     * @throws GrapeException INVALID_CONFIGURATION
+     * @throws GrapeException with INVALID_CONFIGURATION if it may not
      */
     static void requireProcessors(AeronSettings settings) {
         List<Integer> allowed = settings.processors().isEmpty() ? List.of() : Processors.allowed();
         if (!allowed.containsAll(settings.processors().values())) {
-            String there = allowed.isEmpty() ? "this system binds no threads" : "this process may use " + allowed;
+            String there = allowed.isEmpty() ? "this system does not support CPU affinity" : "this process may only use processors " + allowed;
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "threads.processors: " + new TreeMap<>(settings.processors()) + ", but " + there);
@@ -174,7 +181,7 @@ final class NodeThreads {
     /** Creates the thread of an agent, bound to a processor if {@code threads.processors} names one for its role. */
     static Thread thread(NodeConfig config, Agent agent, Runnable work) {
         String name = "grape-" + config.nodeId() + "-" + agent.roleName();
-        Integer processor = config.aeron().processors().get(agent instanceof ForceAgent ? "force" : agent.roleName());
+        Integer processor = config.aeron().processors().get(agent instanceof ForceAgent ? "sync" : agent.roleName());
         return Thread.ofPlatform().daemon().name(name).unstarted(() -> {
             if (processor != null && !Processors.bind(processor)) {
                 LOG.warn("Could not set CPU affinity: thread={} processor={}", name, processor);
@@ -183,7 +190,7 @@ final class NodeThreads {
         });
     }
 
-    /** Returns an agent that does the work of several, one after the other. */
+    /** Returns a named agent that runs the given agents in sequence. */
     static Agent together(String name, List<Agent> agents) {
         return new CompositeAgent(agents) {
             @Override
@@ -193,11 +200,14 @@ final class NodeThreads {
         };
     }
 
-    /** Waits until a thread has ended. Who is not waited for is interrupted, which closes the journal under a thread that a disk holds up. */
+    /**
+     * Stops an agent and waits for its thread. The timeout is long because the thread is interrupted when it expires,
+     * which would close the journal's channel if the thread is blocked on slow I/O.
+     */
     static void end(AgentRunner runner, IdleStrategy idle) {
         if (idle instanceof WakeableIdle wakeable) {
             wakeable.endRest();
         }
-        runner.close(MOST_STOP_MS, late -> LOG.warn("thread={} is slow to end", late.getName()));
+        runner.close(MOST_STOP_MS, late -> LOG.warn("Timed out waiting for thread to stop: thread={}", late.getName()));
     }
 }

@@ -8,10 +8,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * The streams of a node while a thread of their own opens them: the driver and the sockets need nothing of the disk, which the
- * starting thread reads meanwhile.
+ * Opens the node's transport on a background thread, in parallel with recovery from disk.
  *
- * <p>Thread: the starting one; {@link #close}, which any thread may call, waits for the opening to end and closes what it opened.
+ * <p>Used by the thread that starts the node. {@link #close} may be called from any thread; it waits for the
+ * transport to open and then closes it.
  */
 final class OpeningStreams implements AutoCloseable {
     private final FutureTask<NodeTransport> task;
@@ -21,10 +21,10 @@ final class OpeningStreams implements AutoCloseable {
     }
 
     /**
-     * Begins to open.
+     * Starts opening the transport.
      *
-     * @param threadName of the thread
-     * @param open makes the streams, or throws, having left nothing behind
+     * @param threadName name of the background thread
+     * @param open creates the transport, and must release its resources if it throws
      */
     static OpeningStreams begin(String threadName, Callable<NodeTransport> open) {
         FutureTask<NodeTransport> task = new FutureTask<>(open);
@@ -34,7 +34,7 @@ final class OpeningStreams implements AutoCloseable {
         return new OpeningStreams(task);
     }
 
-    /** Returns the streams; waits for them, and throws what opening them threw. */
+    /** Waits for the transport and returns it, rethrowing any failure to open it. */
     NodeTransport await() {
         try {
             return task.get();
@@ -46,7 +46,7 @@ final class OpeningStreams implements AutoCloseable {
             if (cause instanceof RuntimeException failed) {
                 throw failed;
             }
-            throw new GrapeException(ErrorCode.INTERNAL, "the node's streams could not be opened: " + cause, ex);
+            throw new GrapeException(ErrorCode.INTERNAL, "failed to open the transport: " + cause, ex);
         }
     }
 
@@ -60,7 +60,8 @@ final class OpeningStreams implements AutoCloseable {
             } catch (InterruptedException ex) {
                 interrupted = true;
             } catch (ExecutionException failed) {
-                // Whoever waited for it has heard, or something else failed before: nothing was opened.
+                // There is nothing to close. Either await() reported this failure, or startup failed earlier for
+                // another reason.
                 break;
             }
         }

@@ -9,20 +9,24 @@ import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Agents of the same kind, one for each group, on one thread. A few of them all have their turn every time. Of many only those that have
- * urgent work have it every time; the others come round, so that a thousand idle groups do not cost a thousand looks.
+ * Schedules one agent per group on a shared thread. With few groups, every agent runs in every duty cycle. With many,
+ * only agents with urgent work do, and the others run in round-robin batches, so that idle groups cost little. Not
+ * thread-safe.
  */
 final class Rounds implements Agent {
-    /** So many all have their turn every time. */
+    /** With up to this many groups, every agent runs in every duty cycle. */
     private static final int FEW = 16;
 
-    /** Of more, those that have their turn though it is not urgent, at least. */
+    /** Minimum number of agents in a round-robin batch. */
     private static final int A_TURN = 4;
 
-    /** Between two times that some of many have: a thread has several turns for each thing that wakes it. */
+    /** Minimum time between batches, since each wakeup causes several duty cycles. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** And one for so much time since the last turn: each of a thousand in five seconds, however long the thread rests. */
+    /**
+     * A batch has one agent per elapsed interval, so 1,000 groups are covered in five seconds however long the thread
+     * parks.
+     */
     private static final long EACH_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final String name;
@@ -46,13 +50,13 @@ final class Rounds implements Agent {
     }
 
     /**
-     * Puts agents together.
+     * Creates a scheduler.
      *
-     * @param name     of the thread, if it is the only agent there
-     * @param agents   by slot of their groups
-     * @param isUrgent asked of a slot after its turn
-     * @param ready    slots that have become urgent since
-     * @param clock    monotonic
+     * @param name the role name, which also names the thread if this is its only agent
+     * @param agents the agents, indexed by group slot
+     * @param isUrgent tests whether a slot still has urgent work after it has run
+     * @param ready the slots that have urgent work
+     * @param clock monotonic clock
      */
     static Rounds ofGroups(String name, List<Agent> agents, IntPredicate isUrgent, ReadySlots ready, NanoClock clock) {
         return new Rounds(name, agents.toArray(Agent[]::new), isUrgent, ready, clock);

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a node knows of shards: the table and migrations of group 0, who is heard, and what its upkeep has counted. Any thread. */
+/**
+ * Combines the shard table, migration state, peer health and load statistics for metrics and status pages.
+ * Thread-safe.
+ */
 record RoutedShards(HostedGroups groups, ClusterState cluster, Upkeep upkeep) implements ShardView {
     @Override
     public ShardTable table() {

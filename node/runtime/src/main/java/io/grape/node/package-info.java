@@ -1,16 +1,17 @@
 /**
- * The process: configuration, the data directory, and the wiring of all other modules into a running node.
+ * Builds a running node from the other modules, and manages its configuration and data directory. Start with
+ * {@link io.grape.node.GrapeNode}.
  *
  * <pre>
  *  thread     agents                         owns
- *  pipeline   InboundAgent, ConsensusAgent   sessions, Raft state, the journal's writing side
- *  force      ForceAgent                     the durable position
- *  apply      ApplyAgent                     the state machine
+ *  pipeline   InboundAgent, ConsensusAgent   sessions, Raft state, journal writes
+ *  sync       JournalSyncAgent               the durable position
+ *  apply      ApplyAgent                     the state machines
  *  query      QueryAgent                     searchers and readers
- *  driver     Aeron's media driver           sockets and term buffers
+ *  driver     Aeron media driver             sockets and term buffers
  * </pre>
  *
- * <p>System properties and the environment are read here and nowhere else.
+ * <p>This is the only part of the node that reads system properties and environment variables.
  */
 @NullMarked
 package io.grape.node;

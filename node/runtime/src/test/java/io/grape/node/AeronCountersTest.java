@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What AeronStat would show of a node. */
+/** Tests the counters that a node exposes to AeronStat. */
 class AeronCountersTest {
     @TempDir
     private Path directory;
@@ -44,7 +44,7 @@ class AeronCountersTest {
             long index = client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
                     .position()
                     .index();
-            Wait.until("the counters follow", Duration.ofSeconds(30), () -> {
+            Wait.until("the counters to update", Duration.ofSeconds(30), () -> {
                 Map<String, Long> all = counters(aeron);
                 return all.getOrDefault("9415 grape 0 group 1 applied", 0L) >= index
                         && all.getOrDefault("9422 grape 0 sessions", 0L) == 1;

@@ -13,10 +13,10 @@ class ApplyAlarmTest {
 
     @Test
     void whatAFollowerCommitsAfterAPauseIsAppliedAtOnce() {
-        assertThat(ringsAfter(0)).as("nothing is new").isFalse();
+        assertThat(ringsAfter(0)).as("no new entries").isFalse();
         publications++;
         assertThat(ringsAfter(0)).isTrue();
-        assertThat(ringsAfter(ApplyAlarm.PAUSE_NS)).as("nothing is new since").isFalse();
+        assertThat(ringsAfter(ApplyAlarm.PAUSE_NS)).as("no new entries since the last wakeup").isFalse();
         publications++;
         assertThat(ringsAfter(0)).isTrue();
     }
@@ -37,7 +37,7 @@ class ApplyAlarmTest {
         led++;
         assertThat(ringsAfter(0)).isTrue();
         publications++;
-        assertThat(ringsAfter(0)).as("of a group that it follows").isFalse();
+        assertThat(ringsAfter(0)).as("a follower commit is still deferred").isFalse();
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators ask of replicas is answered as done when group 0's log has it, not when its leader has heard of it. */
+/** Tests that an admin request is acknowledged only after the metadata group commits it. */
 class AskedOfGroupZeroTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int GROUP = 1;
@@ -32,7 +32,7 @@ class AskedOfGroupZeroTest {
             List<Integer> others = others(leader);
             patient.admin().moveReplica(GROUP, others.getFirst(), -1);
             assertThat(group(patient).isPinned())
-                    .as("it is done when that is said")
+                    .as("an acknowledged request has been applied")
                     .isTrue();
 
             isNotDoneWithout(others, nodes, client -> client.admin().moveReplica(GROUP, others.getLast(), -1));
@@ -66,7 +66,7 @@ class AskedOfGroupZeroTest {
         return List.of(1, 2, 3).stream().filter(id -> id != leader).toList();
     }
 
-    /** Asks the leader while it does not know yet that it is alone. */
+    /** Stops the followers and sends the request before the leader detects the loss of its quorum. */
     private static void isNotDoneWithout(List<Integer> others, TestNodes nodes, Consumer<GrapeClient> wish) {
         try (GrapeClient client = nodes.connect(Duration.ofMillis(1_500))) {
             assertThat(client.admin().placement().groups()).isNotEmpty();

@@ -36,12 +36,12 @@ class BoundThreadsTest {
         int last = allowed.getLast();
 
         try (GrapeNode node = GrapeNode.launch(
-                config("{pipeline: %d, force: %d, apply: %d, query: %d}".formatted(last, last, first, first)))) {
+                config("{pipeline: %d, sync: %d, apply: %d, query: %d}".formatted(last, last, first, first)))) {
             Wait.until("a leader", PATIENCE, () -> node.leaderNodeId() == 0);
             Wait.until(
-                    "these threads to be bound, and no others",
+                    "only the configured threads to be pinned",
                     PATIENCE,
-                    () -> boundTo(last).equals(List.of("grape-force-0", "pipeline"))
+                    () -> boundTo(last).equals(List.of("grape-sync-0", "pipeline"))
                             && boundTo(first).equals(List.of("apply", "query")));
         }
     }
@@ -62,7 +62,7 @@ class BoundThreadsTest {
                 Map.of("GRAPE_THREADS_PROCESSORS", processors, "GRAPE_HTTP_ENABLED", "false"));
     }
 
-    /** Returns the names of the threads of this process that may run on one processor only, sorted. */
+    /** Returns the sorted names of this process's threads that are pinned to the processor. */
     private static List<String> boundTo(int processor) {
         try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
             return threads.map(BoundThreadsTest::status)

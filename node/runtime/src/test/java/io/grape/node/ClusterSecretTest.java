@@ -25,7 +25,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of which one comes back with another secret. */
+/** Tests peer authentication by restarting one of three nodes with a different secret. */
 class ClusterSecretTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -56,11 +56,11 @@ class ClusterSecretTest {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free()));
         }
-        String secret = "the nodes of this cluster know this text";
+        String secret = "shared secret of the nodes in this test cluster";
         try (GrapeNode one = launch(0, secret);
                 GrapeNode two = launch(1, secret);
                 GrapeClient client = connectTo(2)) {
-            // A new cluster forms only when every first member was heard.
+            // Bootstrap requires all initial members.
             try (GrapeNode three = launch(2, secret)) {
                 assertThat(three.config().nodeId()).isEqualTo(2);
                 CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
@@ -75,7 +75,7 @@ class ClusterSecretTest {
                 }
                 assertThat(client.collection("points").points()).isEqualTo(19);
                 assertThat(one.leaderNodeId()).isEqualTo(two.leaderNodeId()).isIn(0, 1);
-                assertThat(stranger.leaderNodeId()).as("it hears of nobody").isNegative();
+                assertThat(stranger.leaderNodeId()).as("the rejected node never discovers a leader").isNegative();
             }
         }
     }

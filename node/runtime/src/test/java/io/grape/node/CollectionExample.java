@@ -13,7 +13,10 @@ import io.grape.client.StoredPoint;
 import java.time.Duration;
 import java.util.List;
 
-/** The example of docs/collections.md: what stands between the marks is what the page shows, and a test runs it. */
+/**
+ * The example in docs/how-to/collections.md. A test runs it and checks that the page matches the code between the
+ * markers.
+ */
 final class CollectionExample {
     private CollectionExample() {}
 
@@ -22,7 +25,7 @@ final class CollectionExample {
         // PAGE begins
         long live = client.on(films).count(Consistency.LINEARIZABLE).points();
 
-        // Every point by ascending id, as of one moment, a page of 100 at a time.
+        // Iterate over a snapshot of all points in id order, 100 per page.
         for (StoredPoint point : client.on(films).scroll(100, true, Consistency.LINEARIZABLE)) {
             seen += point.isPresent() ? 1 : 0;
         }
@@ -31,7 +34,7 @@ final class CollectionExample {
         float[][] queries = {{1, 0}, {0, 1}};
         List<SearchResult> results = client.on(films).searchBatch(queries, 10, Consistency.LOCAL);
 
-        // A copy that follows: first a page with its position, then what was written after it.
+        // To keep a copy up to date, read a page and then follow the changes after its position.
         ScrollPage page = client.on(films).scrollPage(ScrollCursor.START, 100, true, Consistency.LINEARIZABLE);
         Position held = page.next().position();
         ChangeFeed feed = client.changes(new Position(held.groupId(), held.index() + 1));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Count, scroll, batch search, rename and the change feed, against a node in this process. */
+/** Tests count, scroll, batch search, rename and the change feed against an embedded node. */
 class CollectionOperationsTest {
     @TempDir
     static Path directory;
@@ -44,7 +44,7 @@ class CollectionOperationsTest {
 
     @BeforeAll
     static void start() {
-        // Each collection makes files, which takes long where disks are busy.
+        // Creating a collection's files can be slow on a busy disk.
         grape = EmbeddedGrape.start(
                 NodeConfig.single(directory, TestPorts.free()),
                 client -> client.requestTimeout(Duration.ofSeconds(60)));
@@ -58,7 +58,7 @@ class CollectionOperationsTest {
     private static CollectionInfo points(String name, int count) {
         CollectionInfo collection = grape.client().createCollection(name, 2, Metric.EUCLIDEAN);
         PointBatch batch = new PointBatch(2);
-        // Not in the order of their ids.
+        // Insert out of id order.
         for (int i = 0; i < count; i++) {
             long id = i * 7L % count;
             batch.add(id, new float[] {id, 1}, ("p" + id).getBytes());
@@ -96,8 +96,8 @@ class CollectionOperationsTest {
                         .index())
                 .isGreaterThanOrEqualTo(deleted.position().index());
         grape.client().dropCollection("counted");
-        // The group that holds the points hears of it from the one that holds the names.
-        Wait.until("the collection is gone", Duration.ofSeconds(30), () -> isUnknown(counted));
+        // The drop propagates asynchronously from the metadata group to the data group.
+        Wait.until("the collection to be dropped", Duration.ofSeconds(30), () -> isUnknown(counted));
     }
 
     @Test
@@ -114,7 +114,7 @@ class CollectionOperationsTest {
         assertThat(first.points()).hasSize(30);
         assertThat(first.points().get(7).vector()).containsExactly(7, 1);
         assertThat(first.points().get(7).payload()).isEqualTo("p7".getBytes());
-        // What is written between the pages is not of their moment.
+        // Writes between pages are not part of the scroll's snapshot.
         grape.client().delete(scrolled, 50, 51);
         grape.client()
                 .upsert(
@@ -135,7 +135,7 @@ class CollectionOperationsTest {
         }
         assertThat(ids).hasSize(102).doesNotHaveDuplicates().contains(50L, 51L).doesNotContain(1000L);
         assertThat(ids.subList(0, 100)).isSorted();
-        // Unsigned: the largest number comes last of the numbers, and the UUIDs above them.
+        // Ids are compared as unsigned: -1 is the largest numeric id, and UUIDs sort after it.
         assertThat(ids.subList(100, 102)).containsExactly(-1L, 5000L);
 
         List<Long> now = new ArrayList<>();
@@ -190,7 +190,7 @@ class CollectionOperationsTest {
         assertThat(grape.client()
                         .upsert(before, new PointBatch(2).add(99, new float[] {1, 1}))
                         .changed())
-                .as("the id is what counts")
+                .as("writes address the collection by id")
                 .isOne();
         points("taken", 1);
         assertRefused(() -> grape.client().on(after).rename("taken"), ErrorCode.COLLECTION_EXISTS);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of this process on loopback; the files of one of them are damaged while it is away. */
+/** Runs three in-process nodes and corrupts the files of one while it is stopped. */
 class DamagedStoreSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POINTS = 1_500;
@@ -42,14 +42,14 @@ class DamagedStoreSystemTest {
 
     @Test
     @DisplayName(
-            "aNodeWithDamagedFilesTakesItsStateFromTheOthers (N=3, segment, manifest of a data group, manifest of group 0)")
+            "nodeWithCorruptFilesRecoversFromPeers (N=3; segment, data group manifest, metadata manifest)")
     void aNodeWithDamagedFilesTakesItsStateFromTheOthers() throws IOException {
         nodes.startAll();
         try (GrapeClient client = nodes.connect(PATIENCE)) {
             CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             write(client, points, 0, POINTS);
             int damaged = 2;
-            // A log that still holds everything is replayed, and nothing comes from the others.
+            // Wait for a checkpoint: with a complete log, the node would recover by replay instead of from its peers.
             CheckpointCounters before = nodes.node(damaged).checkpointCounters(1);
             Wait.until("a checkpoint", PATIENCE, () -> before.taken() > 0);
             write(client, points, 0, 500);
@@ -59,14 +59,14 @@ class DamagedStoreSystemTest {
                 damage(damaged, kind);
                 nodes.start(damaged);
                 if (kind.equals("checkpoints/0")) {
-                    // Its log is short and holds everything.
+                    // The metadata log is short and complete, so no snapshot is needed.
                     continue;
                 }
                 CheckpointCounters counters = nodes.node(damaged).checkpointCounters(1);
-                Wait.until("the repair after damage of " + kind, PATIENCE, () -> counters.installed() > 0);
-                Wait.until("the end of the repair", PATIENCE, () -> !counters.isUnderRepair());
+                Wait.until("a snapshot after corruption of " + kind, PATIENCE, () -> counters.installed() > 0);
+                Wait.until("the repair to finish", PATIENCE, () -> !counters.isUnderRepair());
             }
-            // It counts again: with another one away it is half of the majority.
+            // With another node stopped, the quorum depends on the repaired node.
             nodes.stop(3);
             write(client, points, POINTS, POINTS + 20);
             for (int id = 0; id < POINTS + 20; id += 7) {

@@ -33,7 +33,7 @@ class DataDirectoryTest {
     void refusesAnOlderFormatWithAdviceAndChangesNothing() throws Exception {
         String old = "format=2\nnode=1\ndisk=5\nincarnation=9\n";
         Files.writeString(directory.resolve("node.identity"), old);
-        assertRefused(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "kept everything in one group");
+        assertRefused(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "obsolete single-group format");
         assertThat(directory.resolve("node.identity")).hasContent(old);
     }
 
@@ -43,7 +43,7 @@ class DataDirectoryTest {
         assertThatThrownBy(() -> DataDirectory.open(directory, 1, new DataDirectory.Shape(1024, 4)))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
-                .hasMessageContaining("1024 shards and 3 groups, not of 1024 and 4");
+                .hasMessageContaining("1024 shards and 3 groups, but the configuration has 1024 and 4");
         DataDirectory.open(directory, 1, new DataDirectory.Shape(1024, 3)).close();
     }
 
@@ -74,7 +74,7 @@ class DataDirectoryTest {
     @Test
     void refusesTheRestOfACopyThatDidNotEnd() throws Exception {
         Files.createFile(directory.resolve("copy.unfinished"));
-        assertRefused(1, ErrorCode.DATA_CORRUPT, "did not end");
+        assertRefused(1, ErrorCode.DATA_CORRUPT, "incomplete copy");
         assertThat(directory.resolve("node.identity")).doesNotExist();
     }
 
@@ -98,14 +98,14 @@ class DataDirectoryTest {
     void refusesADirectoryInUse() {
         try (DataDirectory held = DataDirectory.open(directory, 1)) {
             assertThat(held.incarnation()).isOne();
-            assertRefused(1, ErrorCode.DATA_LOCKED, "another process uses");
+            assertRefused(1, ErrorCode.DATA_LOCKED, "is locked by another process");
         }
     }
 
     @Test
     void refusesANewerFormat() throws Exception {
         Files.writeString(directory.resolve("node.identity"), "format=4\nnode=1\nincarnation=9\n");
-        assertRefused(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "by format 4, this version reads up to 3");
+        assertRefused(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "format version 4, but this release supports up to 3");
     }
 
     @Test

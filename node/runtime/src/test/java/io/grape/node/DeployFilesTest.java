@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** No engine runs these files here; what they name is checked instead. */
+/** Checks the deployment files statically, since the build does not run Docker, Kubernetes or Prometheus. */
 class DeployFilesTest {
     private static final Path DEPLOY = Path.of("../../deploy");
 

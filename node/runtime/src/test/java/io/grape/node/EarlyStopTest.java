@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is told to stop soon after its start applies entries in a JVM that is shutting down. Found by chaos, seed 2. */
+/** A node that is stopped soon after startup may apply entries while the JVM is already shutting down. */
 @Timeout(120)
 @Tag("slow")
 class EarlyStopTest {
-    private static final String MADE = "the store was made";
+    private static final String MADE = "store created";
     private static final long BUDGET_BYTES = 64L << 20;
 
     @Test

@@ -6,7 +6,9 @@ import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
 import java.nio.file.Path;
 
-/** The example of docs/embedded.md: what stands between the marks is what the page shows, and a test runs it. */
+/**
+ * The example in docs/how-to/embed.md. A test runs it and checks that the page matches the code between the markers.
+ */
 final class EmbeddedExample {
     private EmbeddedExample() {}
 

@@ -24,7 +24,7 @@ class FatalHandlerTest {
                 new VectorsException(Reason.IO_FAILED, "no file", new IOException("No space left on device")),
                 mapping)) {
             assertThat(lastWord(failure, 0))
-                    .hasMessageContainingAll("/data", "make room", failure.getMessage())
+                    .hasMessageContainingAll("/data", "free disk space", failure.getMessage())
                     .isInstanceOfSatisfying(
                             GrapeException.class,
                             known -> assertThat(known.code()).isEqualTo(ErrorCode.STORAGE_FULL));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node on a file system that comes to its end, while the journal has all the room that it needs. */
+/** Tests a node whose file system fills up while the journal still has enough space. */
 @Timeout(300)
 class FillingDiskSystemTest {
     private static final int DIMENSION = 1024;
@@ -78,7 +78,7 @@ class FillingDiskSystemTest {
 
             client.dropCollection("points");
 
-            Wait.until("the room of what was dropped", PATIENCE, () -> isTaken(client, next, 0));
+            Wait.until("the dropped collection's space to be reclaimed", PATIENCE, () -> isTaken(client, next, 0));
         }
     }
 
@@ -92,7 +92,7 @@ class FillingDiskSystemTest {
 
         GrapeException refused = catchThrowableOfType(GrapeException.class, () -> GrapeNode.launch(config));
         assertThat(refused.code()).isEqualTo(ErrorCode.DISK_SPACE);
-        assertThat(refused).hasMessageContaining("make room");
+        assertThat(refused).hasMessageContaining("free disk space");
 
         disk.makeRoom();
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {

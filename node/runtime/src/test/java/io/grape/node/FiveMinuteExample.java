@@ -12,7 +12,7 @@ import io.grape.client.SearchHit;
 import io.grape.client.WriteResult;
 import io.grape.codecs.sbe.Metric;
 
-/** The example of the README: what stands between the marks is what the README shows, and a test runs it. */
+/** The example in the README. A test runs it and checks that the README matches the code between the markers. */
 final class FiveMinuteExample {
     private FiveMinuteExample() {}
 

@@ -13,10 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A data directory on a file system that is really full. Needs the right to mount a small one in memory; without it nothing is
- * tested here.
- */
+/** Tests a data directory on a full file system. Skipped without permission to mount a tmpfs. */
 class FullDiskIdentityTest {
     @TempDir
     private Path directory;

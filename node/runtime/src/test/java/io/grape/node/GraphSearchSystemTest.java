@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with a graph: what is approximate says so, what is exact is, and a restart needs no new graph. */
+/** Tests approximate and exact search on a node with a graph index, and that a restart reuses the index. */
 class GraphSearchSystemTest {
     private static final int DIMENSION = 16;
     private static final int POINTS = 1_500;
@@ -88,7 +88,10 @@ class GraphSearchSystemTest {
         }
     }
 
-    /** Asks for the last point: as long as any row waits, that one does, and no sieve of the tail holds it back. */
+    /**
+     * Searches for the last point, which is indexed last and, as an exact match, is never pruned from the scan of
+     * unindexed rows.
+     */
     private static void awaitLinked(GrapeClient client, CollectionInfo points) {
         long begunNs = System.nanoTime();
         SearchResult result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);

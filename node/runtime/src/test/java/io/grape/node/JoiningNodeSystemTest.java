@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node joins a cluster of which it knows one member only. */
+/** Tests joining a cluster with a configuration that lists only one existing member. */
 class JoiningNodeSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -78,7 +78,7 @@ class JoiningNodeSystemTest {
     private void join(GrapeClient client, int nodeId) {
         client.admin().addNode(nodeId, members.get(nodeId).endpoint());
         launch(nodeId);
-        Wait.until("node " + nodeId + " to hold what group 0 says", PATIENCE, () -> {
+        Wait.until("node " + nodeId + " to host its assigned replicas", PATIENCE, () -> {
             try {
                 ReplicaPlacement placement = client.admin().placement();
                 return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
@@ -122,7 +122,7 @@ class JoiningNodeSystemTest {
         }
     }
 
-    /** Its own configuration names nobody else, and need not. */
+    /** The first node's configuration does not list the nodes that joined later. */
     @Test
     void aNodeThatBeganAloneIsRepairedByThoseThatCameLater() throws IOException {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
@@ -151,7 +151,7 @@ class JoiningNodeSystemTest {
             CollectionInfo points = client.collection("points");
             running.remove(1).close();
             assertThat(client.get(points, ids, false, Consistency.LINEARIZABLE).presentCount())
-                    .as("with node 1 away node 0 is half of the majority")
+                    .as("with node 1 stopped, the quorum depends on node 0")
                     .isEqualTo(ids.length);
         }
     }
@@ -162,7 +162,7 @@ class JoiningNodeSystemTest {
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
             try (FileChannel channel = FileChannel.open(first, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                // Behind the header of the segment and that of the batch.
+                // Skip the segment header and the batch header.
                 ByteBuffer bytes = ByteBuffer.allocate(1);
                 channel.read(bytes, 64 + 56 + 12);
                 bytes.put(0, (byte) (bytes.get(0) ^ 4)).rewind();

@@ -15,12 +15,12 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that stops takes a checkpoint of each group, all at the same moment. */
+/** Tests resource use at shutdown, when all groups checkpoint at the same time. */
 class ManyCheckpointsTest {
     private static final int GROUPS = 32;
     private static final int POINTS = 500;
 
-    /** Little in flight: each group keeps room for that in its part of the budget. */
+    /** A low in-flight limit, because each group reserves that much of its share of the budget. */
     private static final NodeLimits LIMITS =
             new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 16, 256 << 10, 8L << 30, 32L << 30);
 

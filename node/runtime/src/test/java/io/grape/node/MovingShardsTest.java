@@ -36,8 +36,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Shards move without a pause, by a seed, while one kind of operation after the other is asked of the collection: each sees every
- * point exactly once, and no caller hears of a move.
+ * Runs each kind of operation while randomly chosen shards migrate continuously. Every operation must see each point
+ * exactly once, and migrations must be transparent to the caller.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovingShardsTest {
@@ -68,7 +68,7 @@ class MovingShardsTest {
         node.close();
     }
 
-    /** Every point in batches of all shards, with the round as its payload. */
+    /** Writes every point in batches that span all shards, with the round number as the payload. */
     private void write(GrapeClient by, int round) {
         for (int from = 0; from < POINTS; from += 80) {
             PointBatch batch = new PointBatch(1);
@@ -82,7 +82,7 @@ class MovingShardsTest {
         }
     }
 
-    /** Asks again and again while shards move, and twice at least. */
+    /** Repeats the operation until the migrations finish, and at least twice. */
     private void whileShardsMove(long seed, Runnable asked) throws InterruptedException {
         AtomicInteger moved = new AtomicInteger();
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -94,7 +94,7 @@ class MovingShardsTest {
                     int groupId = 3 - own.shards().table().groupOf(shard);
                     own.shards().move(shard, groupId);
                     Wait.until(
-                            "shard " + shard + " moves",
+                            "shard " + shard + " to migrate",
                             Duration.ofSeconds(60),
                             () -> own.shards().table().groupOf(shard) == groupId);
                     moved.incrementAndGet();
@@ -162,7 +162,10 @@ class MovingShardsTest {
                         .containsExactlyElementsOf(all()));
     }
 
-    /** Each round stores every point anew; the logs of both groups, put together by their marks, tell every round in order. */
+    /**
+     * Each round overwrites every point. Merged by shard epoch, the two groups' change feeds must list every round in
+     * order.
+     */
     @Test
     void batchesAreWrittenAndTheLogsTellEachWriteOnceAndInOrder() throws InterruptedException {
         AtomicInteger round = new AtomicInteger(1);
@@ -182,7 +185,7 @@ class MovingShardsTest {
         }
     }
 
-    /** Shards that go together are one entry of each log, and a change each. */
+    /** A cutover batch is one entry in each log, but must produce one change per shard. */
     @Test
     void whoFollowsIsToldOfEachShardThatGoesWithOthers() {
         ShardTable before = client.shards().table();
@@ -197,7 +200,7 @@ class MovingShardsTest {
                 .boxed()
                 .toList();
         going.forEach(shard -> client.shards().move(shard, to));
-        Wait.until("every shard to leave and to come", Duration.ofSeconds(60), () -> {
+        Wait.until("both feeds to report every migration", Duration.ofSeconds(60), () -> {
             List<Change> ofOld = follow(from);
             List<Change> ofNew = follow(to);
             return going.stream().allMatch(shard -> {
@@ -212,7 +215,7 @@ class MovingShardsTest {
         return log.stream().anyMatch(change -> change.kind() == kind && move.equals(change.move()));
     }
 
-    /** Owners of a shard follow each other by its epoch, the writes of one owner by their index. */
+    /** Writes are ordered by shard epoch across owners, and by log index within one owner. */
     private record Told(long shardEpoch, long index, int round) {}
 
     private List<Change> follow(int groupId) {

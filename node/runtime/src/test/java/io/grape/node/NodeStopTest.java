@@ -22,7 +22,7 @@ class NodeStopTest {
     @TempDir
     private Path directory;
 
-    /** Lets one turn of the pipeline take long, as a disk does that stalls, or until the test goes on. */
+    /** Simulates a stalled disk by blocking the pipeline thread once, until it is released or a timeout expires. */
     private static final class SlowTurn implements NanoClock {
         private final AtomicReference<@Nullable Thread> pipeline = new AtomicReference<>();
         private final CountDownLatch wanted = new CountDownLatch(1);
@@ -61,12 +61,12 @@ class NodeStopTest {
         SlowTurn.await(turn.begun, 30);
         Thread.currentThread().interrupt();
         node.close();
-        assertThat(Thread.interrupted()).as("the interrupt is not lost").isTrue();
-        assertThat(turn.pipeline.get()).isNotNull().matches(thread -> !thread.isAlive(), "has ended");
+        assertThat(Thread.interrupted()).as("the interrupt status is preserved").isTrue();
+        assertThat(turn.pipeline.get()).isNotNull().matches(thread -> !thread.isAlive(), "has terminated");
         turn.over.countDown();
     }
 
-    /** An interrupt closes the files that a thread writes to, so its last writes would fail. */
+    /** An interrupt would close the thread's file channels and fail its final writes. */
     @Test
     void aThreadThatADiskHoldsUpForSecondsIsWaitedForAndNotInterrupted() {
         SlowTurn turn = new SlowTurn(8);

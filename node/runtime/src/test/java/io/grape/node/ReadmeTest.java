@@ -25,7 +25,7 @@ class ReadmeTest {
         String source = Files.readString(Path.of("../..", SOURCE));
         String begin = "// README begins\n";
         String end = "\n        // README ends";
-        // Without the last line break, because stripIndent would count the empty line after it.
+        // Exclude the final line break, because stripIndent would count the empty line after it.
         String compiled = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                         .stripIndent()
                         .replace("(endpoint)", "(\"localhost:" + NodeConfig.DEFAULT_PORT + "\")")

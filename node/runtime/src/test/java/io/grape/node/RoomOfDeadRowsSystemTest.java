@@ -28,12 +28,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Points that are written again and again take the room of one copy in the end, and are there all the while. */
+/** Tests that compaction reclaims the space of overwritten points while they remain readable. */
 class RoomOfDeadRowsSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POINTS = 500;
     private static final int ROUNDS = 50;
-    /** Written while the room is given back; their dead rows may stay. */
+    /** Rounds written during compaction, whose deleted rows may remain. */
     private static final int MORE_ROUNDS = 20;
 
     private static final long[] IDS = LongStream.range(0, POINTS).toArray();
@@ -56,7 +56,7 @@ class RoomOfDeadRowsSystemTest {
                 write(client, points, round);
             }
             int[] last = {round};
-            Wait.until("fewer dead rows", PATIENCE, () -> {
+            Wait.until("deleted rows to be reclaimed", PATIENCE, () -> {
                 if (last[0] < ROUNDS + MORE_ROUNDS) {
                     write(client, points, last[0]++);
                 }
@@ -64,7 +64,7 @@ class RoomOfDeadRowsSystemTest {
                 return deadRows(node) < ROUNDS * POINTS / 2;
             });
             round = last[0] - 1;
-            Wait.until("one store", PATIENCE, () -> stores().size() == 1);
+            Wait.until("the old store to be deleted", PATIENCE, () -> stores().size() == 1);
             assertThat(stores().getFirst()).contains("~");
             assertHolds(client, points, round);
         }
@@ -110,16 +110,16 @@ class RoomOfDeadRowsSystemTest {
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
                     .sum();
         } catch (IOException | InterruptedException ex) {
-            throw new AssertionError("no metrics", ex);
+            throw new AssertionError("cannot fetch metrics", ex);
         }
     }
 
-    /** The directories of the stores of group 1. */
+    /** Returns the names of group 1's store directories. */
     private List<String> stores() {
         try (Stream<Path> all = Files.list(directory.resolve("collections").resolve("1"))) {
             return all.map(store -> store.getFileName().toString()).toList();
         } catch (IOException ex) {
-            throw new AssertionError("no stores", ex);
+            throw new AssertionError("cannot list stores", ex);
         }
     }
 }

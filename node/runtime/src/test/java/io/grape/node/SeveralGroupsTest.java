@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node whose points are divided over three groups. */
+/** Tests a single node whose points are partitioned across three groups. */
 class SeveralGroupsTest {
     private static final int POINTS = 300;
 
@@ -86,7 +86,7 @@ class SeveralGroupsTest {
                     .isInstanceOfSatisfying(
                             GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.UNKNOWN_COLLECTION));
         }
-        assertThatThrownBy(() -> launch(4).close()).hasMessageContaining("64 shards and 3 groups, not of 64 and 4");
+        assertThatThrownBy(() -> launch(4).close()).hasMessageContaining("64 shards and 3 groups, but the configuration has 64 and 4");
         try (GrapeNode node = launch(3);
                 GrapeClient client = connect()) {
             checkAll(client, Consistency.LINEARIZABLE);
@@ -115,14 +115,14 @@ class SeveralGroupsTest {
         assertThat(near.positions()).hasSize(3);
     }
 
-    /** The batch is atomic in each group: the others' parts are there, and the refusal says so. */
+    /** A batch is atomic only within each group. The other groups commit their parts, and the error reports that. */
     private static void refusesAConditionOfOneGroupOnly(GrapeClient client, CollectionInfo points) {
         PointBatch batch =
                 batch(0, POINTS).add(7, new float[] {7}, new byte[] {7}).ifAbsent();
         assertThatThrownBy(() -> client.upsert(points, batch))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.VERSION_MISMATCH))
-                .hasMessageContaining("2 of the 3 groups that the batch was divided over have committed their part");
+                .hasMessageContaining("2 of the 3 groups involved in the write committed their part");
     }
 
     private static void ingestAndDelete(GrapeClient client, CollectionInfo points) {

@@ -18,7 +18,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shards move between the groups of one node while a client writes, reads and searches, and once over a restart. */
+/**
+ * Migrates shards between the groups of one node during writes and searches, then verifies the data before and after
+ * a restart.
+ */
 class ShardMoveTest {
     private static final int SHARDS = 8;
     private static final int POINTS = 400;
@@ -61,12 +64,12 @@ class ShardMoveTest {
     private static void move(GrapeClient client, int shard, int groupId) {
         client.shards().move(shard, groupId);
         Wait.until(
-                "shard " + shard + " moves",
+                "shard " + shard + " to migrate",
                 Duration.ofSeconds(60),
                 () -> client.shards().table().groupOf(shard) == groupId);
     }
 
-    /** Each round stores every point once more, with the round as its payload. */
+    /** Each round overwrites every point, with the round number as the payload. */
     private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop, AtomicLong writes) {
         try (GrapeClient client = here.connect()) {
             for (long round = 1; !stop.get() || round == 1; round++) {
@@ -85,7 +88,7 @@ class ShardMoveTest {
         }
     }
 
-    /** A search sees every point at most once; while shards are on their way the client asks again. */
+    /** A search must return each point at most once. The client retries searches that overlap an ownership change. */
     private static void check(GrapeClient client, CollectionInfo points) {
         assertThat(client.search(points, new float[] {200}, POINTS, Consistency.LOCAL)
                         .hits())

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node in this process, spoken to as a user would. The node is started once; each test has a collection of its own. */
+/** Tests an in-process node through the client API. The tests share the node, and each uses its own collection. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SingleNodeTest {
     @TempDir
@@ -113,7 +113,7 @@ class SingleNodeTest {
         assertRefused(() -> client.upsert(dot, new PointBatch(2)), ErrorCode.EMPTY_BATCH);
         assertThat(client.collection("bad-dot").points()).isZero();
         assertThat(client.upsert(dot, new PointBatch(2).add(1, new float[2])).changed())
-                .as("a zero vector is fine where it has a meaning")
+                .as("a zero vector is valid for the dot metric")
                 .isOne();
     }
 
@@ -134,8 +134,8 @@ class SingleNodeTest {
         assertRefused(() -> client.upsert(collection, swap), ErrorCode.VERSION_MISMATCH);
         assertThatThrownBy(() ->
                         client.deleteIf(collection, new long[] {8, 7}, new long[] {PointBatch.ANY_VERSION, first}))
-                .hasMessageContaining("point 1 of the batch, counted from 0, has version ")
-                .hasMessageContaining("nothing of the batch was done");
+                .hasMessageContaining("the point at batch index 1 has version ")
+                .hasMessageContaining("the batch was not applied");
         assertThat(client.collection("conditional").points()).isEqualTo(2);
     }
 

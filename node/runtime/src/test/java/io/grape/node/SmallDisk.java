@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/** A file system in memory that can really be full. Without the right to mount one, the test is skipped. */
+/** A small tmpfs that a test can fill completely. The test is skipped without permission to mount it. */
 record SmallDisk(Path root) implements AutoCloseable {
     static SmallDisk mount(Path directory, int mib) {
         Assumptions.assumeTrue(
                 run("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "grape-test", directory.toString()),
-                "this user may not mount a file system");
+                "no permission to mount a tmpfs");
         return new SmallDisk(directory);
     }
 

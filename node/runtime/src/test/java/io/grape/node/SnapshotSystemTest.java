@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of this process on loopback; one of them stops while the others write and compact their logs past it. */
+/** Runs three in-process nodes and stops one while the others compact their logs beyond its last entry. */
 class SnapshotSystemTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ENTRIES = 6_000;
@@ -44,13 +44,13 @@ class SnapshotSystemTest {
     }
 
     @Test
-    @DisplayName("aStoppedFollowerCatchesUpBySnapshot (N=3, 6,000 entries, logs compacted past it)")
+    @DisplayName("stoppedFollowerCatchesUpFromSnapshot (N=3, 6,000 entries, logs compacted)")
     void aStoppedFollowerCatchesUpBySnapshot() {
         nodes.startAll();
         try (GrapeClient client = nodes.connect(PATIENCE)) {
             CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             write(client, collection, 0, 100);
-            // Under load a node may not know the leader for a moment.
+            // Under load, a node may briefly have no known leader.
             Wait.until(
                     "a leader",
                     PATIENCE,

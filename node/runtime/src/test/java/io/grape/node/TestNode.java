@@ -12,24 +12,27 @@ import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** One node of this process with several groups: what it is started with, again after a stop too, and how it is reached. */
+/**
+ * Configures, launches and connects to an in-process node with several groups. The node can be launched again after
+ * it is closed.
+ */
 public final class TestNode {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-    /** So that a log tells what happened from its first entry on, however much a fast machine writes. */
+    /** Retains the log from its first entry, however much a test writes. */
     private static final JournalSettings ALL_IS_KEPT =
             new JournalSettings(64, 256, new CheckpointSettings(100_000, 256, 300, 100_000_000, 4096, 64, 2));
 
     private final int port = TestPorts.free();
     private final NodeConfig config;
 
-    /** It does not run yet. */
+    /** Configures a node with default limits, without starting it. */
     public TestNode(Path directory, int shards, int groups) {
         this(directory, shards, groups, NodeLimits.defaults());
     }
 
-    /** As given, with limits that are not the usual ones. */
+    /** Configures a node with the given limits, without starting it. */
     public TestNode(Path directory, int shards, int groups, NodeLimits limits) {
         NodeConfig usual = NodeConfig.single(directory, port);
         this.config = new NodeConfig(
@@ -46,24 +49,24 @@ public final class TestNode {
                 usual.operation());
     }
 
-    /** Returns where it listens. */
+    /** Returns the node's endpoint. */
     public String endpoint() {
         return "localhost:" + port;
     }
 
-    /** Starts it. */
+    /** Starts the node. */
     public GrapeNode launch() {
         return GrapeNode.launch(config);
     }
 
-    /** Starts it and waits until it leads group 0. */
+    /** Starts the node and waits until it leads the metadata group. */
     public GrapeNode launchToLead() {
         GrapeNode node = launch();
         Wait.until("a leader", PATIENCE, () -> node.leaderNodeId() == config.nodeId());
         return node;
     }
 
-    /** Returns a new client of it. */
+    /** Connects a new client to the node. */
     public GrapeClient connect() {
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoint(endpoint())

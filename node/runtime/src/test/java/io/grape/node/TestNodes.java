@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Three nodes of this process on loopback, with one data group, policy force, and small journal segments. One thread. */
+/**
+ * Three in-process nodes on loopback, with one data group, the {@code force} sync policy and small journal segments.
+ * Not thread-safe.
+ */
 final class TestNodes implements AutoCloseable {
     private static final int COUNT = 3;
 
@@ -32,7 +35,7 @@ final class TestNodes implements AutoCloseable {
     private final List<MemberConfig> members;
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
 
-    /** None of them runs yet; their numbers are 1 to 3. */
+    /** Configures nodes 1 to 3 without starting them. */
     TestNodes(Path directory, CheckpointSettings checkpoints) {
         this.directory = directory;
         this.checkpoints = checkpoints;

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of this process whose files differ, as they do while a limit is changed from node to node. */
+/** Tests three in-process nodes with different limits, as during a rolling configuration change. */
 class UnequalLimitsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -31,7 +31,7 @@ class UnequalLimitsTest {
                                 GrapeException.class,
                                 ex -> assertThat(ex.code()).isEqualTo(ErrorCode.COLLECTION_LIMIT));
 
-                Wait.until("one state of group 0", PATIENCE, () -> states(client) == 1);
+                Wait.until("the metadata replicas to converge", PATIENCE, () -> states(client) == 1);
             }
         }
     }

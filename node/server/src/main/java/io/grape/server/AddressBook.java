@@ -23,15 +23,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the other nodes are. Configuration and group 0 say that; but a node that joins, or that was away while others joined, may be sent
- * entries by a leader that neither has told it of. It could not answer, and so never hear of it. While a stranger leads a group, or for
- * long nobody leads group 0, the nodes that are known are asked. Thread: the pipeline's.
+ * Discovers the addresses of peers that are missing from the configuration and the local metadata.
+ *
+ * <p>A node that is joining, or that was down while others joined, may receive entries from a leader whose address it
+ * does not have. It cannot respond, so it would never replicate the metadata that contains the address. To break this
+ * cycle, the known peers are queried while any group has an unknown leader or the metadata group remains leaderless.
+ *
+ * <p>Confined to the pipeline thread.
  */
 public final class AddressBook {
     private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
     private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Elections end before; a guarded stranger is not heard at all, so nobody seems to lead. */
+    /**
+     * Longer than an election. Peer authentication drops an unknown leader's messages, so its group appears
+     * leaderless.
+     */
     private static final long LEADERLESS_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final int nodeId;
@@ -44,7 +51,7 @@ public final class AddressBook {
     private final NodeAddressesDecoder decoder = new NodeAddressesDecoder();
     private final LongSupplier leaderChanges;
 
-    /** When every leader was last found among the peers: the changes until then, and the peers. */
+    /** The leader change count and peer list at the last check that found no unknown leader. */
     private long checkedChanges = -1;
 
     private List<Peer> checkedPeers = List.of();
@@ -52,11 +59,11 @@ public final class AddressBook {
     private long askNs;
 
     /**
-     * @param nodeId  this node
-     * @param nodes   what configuration and group 0 say
-     * @param leaders of the groups as far as this node knows, or {@link RaftGroup#NO_NODE}; group 0 first
-     * @param leaderChanges grows when one of them changes
-     * @param nowNs   monotonic
+     * @param nodeId local node id
+     * @param nodes the known cluster nodes
+     * @param leaders each group's leader or {@link RaftGroup#NO_NODE}, metadata group first
+     * @param leaderChanges counter that increases when any leader changes
+     * @param nowNs current monotonic time
      */
     AddressBook(int nodeId, ClusterNodes nodes, List<IntSupplier> leaders, LongSupplier leaderChanges, long nowNs) {
         this.leaderChanges = leaderChanges;
@@ -67,7 +74,7 @@ public final class AddressBook {
         this.askNs = nowNs;
     }
 
-    /** Returns the book of a node with these groups, group 0 first. */
+    /** Creates an instance for the given groups, the first of which must be the metadata group. */
     public static AddressBook of(int nodeId, ClusterNodes nodes, GroupTable groups, long nowNs) {
         List<IntSupplier> leaders = IntStream.range(0, groups.count())
                 .<IntSupplier>mapToObj(slot -> groups.at(slot).status()::leaderNodeId)
@@ -75,12 +82,12 @@ public final class AddressBook {
         return new AddressBook(nodeId, nodes, leaders, groups::leaderChanges, nowNs);
     }
 
-    /** Returns the nodes that can be sent to. */
+    /** Returns the peers whose addresses are known. */
     List<Peer> peers() {
         return nodes.peers();
     }
 
-    /** Asks, if it is time to. Returns the questions that left. */
+    /** Sends address queries if they are needed and due. Returns the number sent. */
     @HotPath
     int ask(PeerSender peers, long nowNs) {
         if (nowNs - askNs < ASK_NS) {
@@ -127,7 +134,7 @@ public final class AddressBook {
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    /** Takes a checked question, which is answered, or an answer. What is known already stays as it is. */
+    /** Handles a validated query (an empty node list) or response. Known addresses are never overwritten. */
     void heard(PeerSender peers, DirectBuffer message, int offset) {
         decoder.wrapAndApplyHeader(message, offset, header);
         int source = decoder.sourceNodeId();
@@ -138,7 +145,7 @@ public final class AddressBook {
         if (told.isEmpty()) {
             peers.send(source, buffer, 0, encode(nodes.members()));
         } else if (nodes.learn(told)) {
-            LOG.info("nodes heard of from={} nodes={}", source, told);
+            LOG.info("Peers discovered: from={} nodes={}", source, told);
         }
     }
 }

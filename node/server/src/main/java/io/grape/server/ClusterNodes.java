@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The nodes of the cluster as this node knows them: those of its configuration, what group 0's registry has changed since, and
- * what other nodes told before group 0 could.
+ * The local view of the cluster's nodes. In decreasing precedence, it merges the metadata group's registry, the
+ * configuration, and addresses discovered from peers.
  *
- * <p>Any thread. Looked at in every turn, so the lists are made anew only when the registry is another one.
+ * <p>Readable from any thread. The lists are read on every duty cycle, so they are cached until an input changes.
  */
 public final class ClusterNodes {
     private final int localNodeId;
@@ -31,17 +31,17 @@ public final class ClusterNodes {
         this.nodes = nodes(cluster.registry(), heardOf);
     }
 
-    /** Returns the nodes that clients may connect to, this one among them. */
+    /** Returns the nodes that clients may connect to, including the local node. */
     public List<MemberConfig> members() {
         return current().members();
     }
 
-    /** Returns the nodes that this one sends to; one that left is among them until a restart, so that it hears that it left. */
+    /** Returns the peers. A removed node remains a peer until restart so that it can be notified of its removal. */
     List<Peer> peers() {
         return current().peers();
     }
 
-    /** Returns whether a node is one that this one sends to. */
+    /** Returns whether a node is one of the {@link #peers}. */
     boolean isPeer(int nodeId) {
         List<Peer> peers = peers();
         for (int i = 0; i < peers.size(); i++) {
@@ -53,9 +53,9 @@ public final class ClusterNodes {
     }
 
     /**
-     * Takes endpoints of nodes that are not known yet, until configuration or group 0 say something else. Thread: the pipeline's.
+     * Adds the valid endpoints of unknown nodes. Must be called on the pipeline thread.
      *
-     * @return whether there were any
+     * @return whether any node was added
      */
     boolean learn(Map<Integer, String> told) {
         Map<Integer, String> more = new TreeMap<>(heardOf);

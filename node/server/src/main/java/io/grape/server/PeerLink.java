@@ -19,11 +19,13 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The way to and from the other members: chunks of snapshots and of shards take the bulk stream, so that they
- * never stand before a heartbeat. Thread: the pipeline's, for both directions.
+ * Sends messages to peers and polls the bulk stream. Snapshot and shard chunks use the bulk stream so that they
+ * cannot delay heartbeats.
+ *
+ * <p>Confined to the pipeline thread.
  */
 public final class PeerLink implements PeerSender, Agent {
-    /** Two chunks of 256 KiB a turn, in fragments: no more is polled while entries wait. */
+    /** Fragments polled per duty cycle (two 256 KiB chunks), which bounds the delay to log entries. */
     private static final int BULK_LIMIT = 256;
 
     private final NodeTransport transport;
@@ -34,7 +36,7 @@ public final class PeerLink implements PeerSender, Agent {
     private Chunks chunks = (message, offset, length) -> true;
     private final MessageHandler onBulk = this::onBulk;
 
-    /** @param maxLength bytes of the longest chunk that is taken */
+    /** @param maxLength maximum length of an inbound chunk in bytes */
     public PeerLink(NodeTransport transport, int maxLength, AddressBook addresses, NanoClock clock) {
         this.transport = transport;
         this.maxLength = maxLength;
@@ -82,7 +84,7 @@ public final class PeerLink implements PeerSender, Agent {
         return addresses.ask(this, clock.nanoTime()) + transport.pollBulk(onBulk, BULK_LIMIT);
     }
 
-    /** Nodes that joined are sent to. One that left is still told so, as long as this process lives. */
+    /** Peers are only ever added, so that a removed node can still be notified of its removal. */
     private void follow(List<Peer> wanted) {
         for (Peer peer : wanted) {
             if (!known.contains(peer)) {
@@ -114,12 +116,12 @@ public final class PeerLink implements PeerSender, Agent {
                 || template == NodeAddressesDecoder.TEMPLATE_ID;
     }
 
-    /** Says who takes the chunks; before that they are dropped, and sent again. */
+    /** Sets the handler for inbound chunks. Chunks that arrive earlier are dropped, and the sender retransmits them. */
     public void chunksGoTo(Chunks target) {
         chunks = target;
     }
 
-    /** Takes chunks of shards and of snapshots. */
+    /** Receives shard and snapshot chunks. */
     @FunctionalInterface
     public interface Chunks {
         /** See {@link io.grape.server.ingress.InboundAgent#onChunk}. */

@@ -9,14 +9,17 @@ import io.grape.store.query.QueryAgent;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
-/** Hands the pipeline's answers on: refusals to the client, ready reads to the query agent. Thread: the pipeline's. */
+/**
+ * Forwards rejections from the Raft pipeline to clients, and reads that are ready to the query agent. Confined to the
+ * pipeline thread.
+ */
 public final class RequestReplies implements RequestSink {
     private final ReplyPublisher replies;
     private final RingBuffer queries;
 
     /**
-     * @param replies used by the pipeline alone
-     * @param queries of the query agent
+     * @param replies publisher owned by the pipeline thread
+     * @param queries the query agent's input ring
      */
     public RequestReplies(ReplyPublisher replies, RingBuffer queries) {
         this.replies = replies;

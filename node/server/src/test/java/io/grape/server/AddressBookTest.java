@@ -52,12 +52,12 @@ class AddressBookTest {
         ClusterNodes joining = nodesOf(4, 1);
         AddressBook asks = bookOf(4, joining);
         assertThat(asks.ask(this::send, SECOND_NS))
-                .as("node 1 leads, and is known")
+                .as("leader is known")
                 .isZero();
         leaders[1] = 3;
         leaderChanges++;
         assertThat(asks.ask(this::send, 2 * SECOND_NS)).isOne();
-        assertThat(asks.ask(this::send, 2 * SECOND_NS + 1)).as("at once again").isZero();
+        assertThat(asks.ask(this::send, 2 * SECOND_NS + 1)).as("within the query interval").isZero();
         Sent question = sent.removeFirst();
         assertThat(question.to()).isEqualTo(1);
 

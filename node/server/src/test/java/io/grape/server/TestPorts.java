@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds ports that are free at the moment, and names none twice: a test may stop a node and start it again. */
+/** Finds free ports. Never returns a port twice, because a stopped node may be restarted on its port. */
 public final class TestPorts {
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 

@@ -36,14 +36,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the stores of collections, a directory for each collection in each group.
+ * Creates and opens collection stores, with one directory per collection and group.
  *
- * <p>What the first searches can do without is done one thing after the other by one thread in the background: the id maps of
- * the stores that exist are opened or rebuilt; if there are none, one is made and removed, so that the first collection does not stall the
- * apply agent; then the kernels are warmed up. That takes seconds, so the id maps of stores that come later, by a snapshot or as a copy, have
- * a thread of their own: behind it, the apply agent would have to make them.
+ * <p>Startup work that the first searches do not need runs sequentially on a background thread. That thread opens or
+ * rebuilds the id maps of existing stores and then warms up the distance kernels. If no store exists, it first
+ * creates and deletes a temporary one, so that the first collection does not stall the apply thread. This takes
+ * seconds, so stores opened later (by snapshot installation or compaction) load their id maps on a separate thread.
  *
- * <p>Thread: {@link #start} before the node runs, {@link #ofGroup} before, what it returns the apply agent's, {@link #open} any.
+ * <p>Call {@link #start} and {@link #ofGroup} before the node runs. The factories are confined to the apply thread.
+ * {@link #open} is thread-safe.
  */
 public final class CollectionStores implements StoreOpener, AutoCloseable {
     private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -65,10 +66,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private volatile boolean closing;
 
     /**
-     * @param budgetBytes off-heap bytes of one collection in one group
-     * @param nodeBudget  of all of them
-     * @param index       their graphs
-     * @param activity    of the node, which linking makes way for
+     * @param budgetBytes off-heap limit for one collection in one group
+     * @param nodeBudget off-heap limit shared by all stores
+     * @param index graph index settings
+     * @param activity the node's workload, used to throttle indexing
      */
     public CollectionStores(Path directory, long budgetBytes, NodeBudget nodeBudget, IndexSettings index, Activity activity) {
         this.pacing = new TailPacing(
@@ -92,7 +93,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         this.warmUp = new AwaitedTask<>(this::warmUpStores);
     }
 
-    /** Its thread ends with its work. */
+    /** Creates a single-threaded executor whose thread exits when idle. */
     private static ThreadPoolExecutor oneAfterTheOther(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Processors.unboundThreads(name));
@@ -100,7 +101,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         return executor;
     }
 
-    /** Makes the place, before any store is opened. */
+    /** Prepares the root directory. Must be called before any store is opened. */
     public void start() {
         try {
             DurableFile.makeDirectories(directory);
@@ -109,7 +110,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "cannot make " + directory + ": " + ex,
+                    "cannot create directory " + directory + ": " + ex,
                     ex);
         }
         nodeBudget.disk().look();
@@ -118,9 +119,9 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /**
-     * Goes on in the background, once the stores of the checkpoint are open.
+     * Starts warm-up and indexing in the background. Call after the checkpointed stores have been opened.
      *
-     * @param last what is done when all else is
+     * @param last task to run after all other startup work
      */
     public void started(Runnable last) {
         running = true;
@@ -131,7 +132,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         background.execute(unlessClosing(last));
     }
 
-    /** Has the collections made ready for searches before any comes; returns what tells any thread whether they are. */
+    /** Starts preparing the collections for searches, and returns a thread-safe readiness check. */
     public BooleanSupplier expectSearches() {
         builder.expectSearches();
         return builder::isReadyForSearches;
@@ -145,7 +146,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         };
     }
 
-    /** Breaks warming up off, and waits for the rest: the stores and their directory are about to go. */
+    /** Cancels warm-up and waits for other background tasks, so that the stores can be closed safely. */
     @Override
     public void close() {
         closing = true;
@@ -159,7 +160,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         try {
             if (!executor.awaitTermination(MOST_CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn(
-                        "work in the background of the stores goes on after {} s directory={}",
+                        "Background store tasks still running after {} s: directory={}",
                         MOST_CLOSE_SECONDS,
                         directory);
             }
@@ -168,7 +169,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         }
     }
 
-    /** Returns whether it was needed: a store that is open loads everything with its own id map. */
+    /** Warms up store creation, unless opening an existing store has done so. Returns whether the warm-up ran. */
     private boolean warmUpStores() {
         if (recovered) {
             return false;
@@ -177,7 +178,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         return true;
     }
 
-    /** A node that has data is asked for it at once: what is not needed for the first answers begins after them. */
+    /** Delays background work so that it does not compete with the first requests after a restart. */
     private static void giveWay() {
         LockSupport.parkNanos(GRACE_NS);
     }
@@ -189,19 +190,19 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "no store can be made in " + directory + ": " + ex.getCause(),
+                    "cannot create a store in " + directory + ": " + ex.getCause(),
                     ex.getCause());
         }
     }
 
-    /** Returns what makes the stores of one group. */
+    /** Creates the group's directory and returns a factory for its stores. */
     public StoreFactory ofGroup(int groupId) {
         Path home = directory.resolve(Integer.toString(groupId));
         try {
             DurableFile.makeDirectories(home);
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot make " + home + ": " + ex, ex);
+                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot create directory " + home + ": " + ex, ex);
         }
         return (collectionId, dimension, metric) -> {
             awaitWarmUp();
@@ -220,7 +221,9 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         return new MappedStore(collection, nodeBudget, pacing);
     }
 
-    /** Returns what links the points of all stores; each runs on a thread of its own, and ends before the stores are closed. */
+    /**
+     * Returns the agents that index all stores. Each needs its own thread and must stop before the stores are closed.
+     */
     public List<Agent> builders() {
         List<Agent> builders = new ArrayList<>(List.of(builder));
         for (int number = 2; number <= index.builders(); number++) {
@@ -229,7 +232,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         return builders;
     }
 
-    /** Does not wait for the warm-up: searches need none of it, and the first write waits for its own id map. */
+    /**
+     * Opens a store without waiting for warm-up. Searches do not need it, and the first write waits for the store's
+     * id map.
+     */
     @Override
     public CollectionStore open(Path path, StoreSection section) {
         StoreManifest.Sizes sizes = section.manifest().sizes();

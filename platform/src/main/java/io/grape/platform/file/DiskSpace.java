@@ -3,13 +3,13 @@ package io.grape.platform.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Tells how much room a file system has; injected so that a test can fill a disk. */
+/** Reports free disk space. Tests inject an implementation to simulate a full disk. */
 @FunctionalInterface
 public interface DiskSpace {
-    /** Bytes that this process may still write beside {@code directory}. */
+    /** Returns the bytes available to this process on the volume of {@code directory}. */
     long usableBytes(Path directory) throws IOException;
 
-    /** Bytes that files which a store can do without leave free, for those that it cannot. */
+    /** Returns the bytes reserved for essential files, which optional files must leave free. */
     default long keptBytes() {
         return 0;
     }

@@ -11,17 +11,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Small files that are replaced as a whole: after a crash there is the old one or the new one. And directories that are there
- * after a crash. Any thread, one a file.
+ * Crash-safe replacement of small files and creation of directories. After a crash, a replaced file has either its
+ * old or its new content. Callers must not replace the same file concurrently.
  */
 public final class DurableFile {
     private DurableFile() {}
 
     /**
-     * Writes beside the file, forces, renames, and forces the directory.
+     * Writes and syncs a temporary file, renames it over the target, and syncs the directory.
      *
-     * @param content all that remains of it
-     * @throws IOException if that fails; the old file is still there
+     * @param content buffer whose remaining bytes are written
+     * @throws IOException if a step fails; the target is never left partially written
      */
     public static void replace(Path directory, String name, ByteBuffer content) throws IOException {
         Path temporary = directory.resolve(name + ".tmp");
@@ -40,14 +40,14 @@ public final class DurableFile {
         forceDirectory(directory);
     }
 
-    /** Makes the names in a directory durable. */
+    /** Syncs a directory, making its entries durable. */
     public static void forceDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** Makes a directory and its parents; the names of the new ones are durable. An existing one is fine. */
+    /** Durably creates a directory and any missing parents. Does nothing if it already exists. */
     public static void makeDirectories(Path directory) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
         Path at = directory.toAbsolutePath();

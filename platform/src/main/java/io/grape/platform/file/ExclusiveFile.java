@@ -9,11 +9,12 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that one owner at a time holds, of all in this process and in others; the death of the process gives it back. Any thread.
+ * A file lock that is exclusive both across processes and within this one. It is released if the process exits.
+ * Thread-safe.
  *
- * <p>Whoever closes a file gives up all locks that its process holds on it, through whatever channel (POSIX, fcntl). A second
- * attempt in the same process must therefore not open the file at all. What keeps it away is a second file, the guard, which is
- * asked first: the JVM knows that this process holds it, even when the system has forgotten.
+ * <p>With POSIX {@code fcntl} locks, closing any descriptor of a file releases all of the process's locks on it. A
+ * second attempt in the same process therefore must not open the file at all. To prevent that, a guard file is locked
+ * first: the JVM still tracks the guard's lock even after the operating system has released it.
  */
 public final class ExclusiveFile implements Closeable {
     private final FileChannel guard;
@@ -24,15 +25,15 @@ public final class ExclusiveFile implements Closeable {
         this.file = file;
     }
 
-    /** Returns the name of the guard of a file of that name. */
+    /** Returns the name of the guard file for a lock file. */
     public static String guardOf(String name) {
         return name + ".guard";
     }
 
     /**
-     * Makes the file if it is not there, and takes it.
+     * Tries to acquire the lock, creating the file if necessary.
      *
-     * @return null if another owner has it
+     * @return the lock, or null if it is already held
      */
     public static @Nullable ExclusiveFile tryTake(Path directory, String name) throws IOException {
         FileChannel guard = tryLock(directory.resolve(guardOf(name)));
@@ -50,7 +51,7 @@ public final class ExclusiveFile implements Closeable {
         return file == null ? null : new ExclusiveFile(guard, file);
     }
 
-    /** Returns the open file with a lock on it, or null. */
+    /** Opens and locks a file. Returns null if it is already locked. */
     private static @Nullable FileChannel tryLock(Path path) throws IOException {
         FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         boolean isLocked = false;
@@ -66,7 +67,7 @@ public final class ExclusiveFile implements Closeable {
         return isLocked ? channel : null;
     }
 
-    /** Gives it back, the guard last. */
+    /** Releases the lock and then its guard. */
     @Override
     public void close() throws IOException {
         try (guard) {

@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file system as the journal needs it. Tests and the simulator bring their own, to fail where real disks do.
+ * The file system operations used by the journal. Tests and the simulator supply implementations that inject faults.
  *
- * <p>Any thread.
+ * <p>Implementations must be thread-safe.
  */
 public interface FileOps {
-    /** Makes a directory and its parents; the names of new ones are durable. An existing one is fine. */
+    /** Durably creates a directory and any missing parents. Does nothing if the directory exists. */
     void createDirectories(Path directory) throws IOException;
 
-    /** Returns the files of a directory whose names end so, sorted by name. */
+    /** Returns the files in a directory whose names end with {@code suffix}, sorted by name. */
     List<Path> list(Path directory, String suffix) throws IOException;
 
-    /** Makes a new empty file, which must not exist, and opens it. */
+    /** Creates and opens an empty file. The file must not already exist. */
     JournalFile create(Path path) throws IOException;
 
     /** Opens an existing file for reading, and for writing unless {@code readOnly}. */
@@ -25,9 +25,9 @@ public interface FileOps {
     /** Removes a file. */
     void delete(Path path) throws IOException;
 
-    /** Makes the names in a directory durable. */
+    /** Makes a directory's entries durable. */
     void forceDirectory(Path directory) throws IOException;
 
-    /** Returns the bytes that this process may still use on the directory's volume. */
+    /** Returns the free space available to this process on the directory's volume. */
     long usableBytes(Path directory) throws IOException;
 }

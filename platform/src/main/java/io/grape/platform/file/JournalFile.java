@@ -4,37 +4,36 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * One open file. One thread writes; another may force at the same time.
- */
+/** An open journal file. One thread writes while another may sync concurrently. */
 public interface JournalFile extends Closeable {
-    /** The system gives a file to a mapping by pages of this many bytes, or multiples of it. */
+    /** The minimum page size of a memory mapping. The actual page size is a multiple of this. */
     int PAGE_BYTES = 4096;
 
     /** Returns the length of the file in bytes. */
     long length() throws IOException;
 
-    /** Writes all that remains of {@code source} at a position of the file. */
+    /** Writes the remaining bytes of {@code source} at a file position. */
     void write(ByteBuffer source, long position) throws IOException;
 
-    /** Makes everything durable that was written before the call. */
+    /** Makes all preceding writes durable. */
     void force() throws IOException;
 
-    /** Maps the file's first {@code lengthBytes} bytes; what is written to the file shows in the mapping. */
+    /** Maps the first {@code lengthBytes} bytes of the file. Later writes are visible through the mapping. */
     ByteBuffer map(boolean writable, int lengthBytes) throws IOException;
 
     /**
-     * Reads a part of the file and forgets it. What the disk cannot give is an exception here. Wherever a mapping is first used it would be
-     * an error in the midst of other work, and within a checksum or a copy the end of the process. What was read is in memory for the mapping.
+     * Reads a range and discards the data, so that a media error surfaces as an exception. Through a mapping, the
+     * same error would be thrown asynchronously, or would crash the JVM inside a checksum or copy. Also loads the
+     * range into the page cache.
      *
-     * @throws IOException if anything cannot be read
+     * @throws IOException if any part of the range cannot be read
      */
     void checkReadable(int offset, int lengthBytes) throws IOException;
 
     /** Makes a range of a writable mapping durable. */
     void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException;
 
-    /** Ends a mapping; no thread may touch it afterwards. */
+    /** Releases a mapping. It must not be accessed afterwards. */
     void unmap(ByteBuffer mapping);
 
     @Override

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.agrona.BufferUtil;
 
 /**
- * The files of the platform.
+ * {@link FileOps} backed by the real file system.
  *
- * <p>An interrupt closes the channel under a thread that writes or forces: the journal then reports a fault, as it must,
- * since nobody knows what reached the disk.
+ * <p>Interrupting a thread during a write or sync closes the channel. The journal then fails, because the state on
+ * disk is unknown.
  */
 public final class PlatformFiles implements FileOps {
     @Override
@@ -92,7 +92,7 @@ public final class PlatformFiles implements FileOps {
             for (int at = offset; at < end; at += block.position()) {
                 block.clear().limit(Math.min(block.capacity(), end - at));
                 if (channel.read(block, at) <= 0) {
-                    throw new IOException("the disk does not give what lies at [" + at + ", " + end + ")");
+                    throw new IOException("cannot read bytes [" + at + ", " + end + "): unexpected end of file");
                 }
             }
         }

@@ -14,7 +14,7 @@ class ExclusiveFileTest {
     @TempDir
     private Path directory;
 
-    /** Another process that wants the file. */
+    /** Tries to acquire the lock from another process. */
     static final class Stranger {
         private Stranger() {}
 
@@ -38,7 +38,7 @@ class ExclusiveFileTest {
             assertThat(file).isNotNull();
             assertThat(ExclusiveFile.tryTake(directory, "lock")).isNull();
             assertThat(stranger()).isEqualTo(REFUSED);
-            // What the stranger took and gave back on its way does not open the file either.
+            // The other process acquired and released the guard, which must not affect the lock.
             assertThat(ExclusiveFile.tryTake(directory, "lock")).isNull();
             assertThat(stranger()).isEqualTo(REFUSED);
         }

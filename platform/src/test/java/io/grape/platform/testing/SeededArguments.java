@@ -71,6 +71,6 @@ final class SeededArguments implements ArgumentsProvider, TestExecutionException
             return constants[random.nextInt(constants.length)];
         }
         throw new IllegalArgumentException(
-                "Unsupported parameter type " + type + "; use long, boolean, an enum or an int with @Range");
+                "unsupported parameter type " + type + "; use long, boolean, an enum or an int with @Range");
     }
 }

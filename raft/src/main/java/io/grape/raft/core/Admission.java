@@ -5,9 +5,10 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Decides whether a message is heard at all: of this group, from another node, and from a life that {@link Lives} admits.
+ * Filters incoming messages by sender. A message is accepted only if it is addressed to this group, comes from
+ * another node, and carries an identity that {@link Lives} accepts.
  *
- * <p>Thread: the group's pipeline. Allocates nothing.
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class Admission {
     private static final long NO_DISK_NAMED = VoteRequestDecoder.diskIdNullValue();
@@ -18,7 +19,10 @@ final class Admission {
         this.state = state;
     }
 
-    /** What counts for or against something: it must come from the member's own disk and its latest life. */
+    /**
+     * Checks a response. Responses count towards quorums, so they must carry the member's storage id and latest
+     * incarnation.
+     */
     @HotPath
     boolean admits(int groupId, int sourceNodeId, long rawDiskId, long incarnation) {
         long diskId = named(rawDiskId);
@@ -29,13 +33,13 @@ final class Admission {
         return true;
     }
 
-    /** What only a leader sends. */
+    /** Checks a message of a type that only leaders send. */
     @HotPath
     boolean admitsLeader(int groupId, int sourceNodeId, long rawDiskId, long incarnation) {
         return isOurs(groupId, sourceNodeId) && state.lives.hearsLeader(sourceNodeId, named(rawDiskId), incarnation);
     }
 
-    /** What a candidate asks, whose log is newer than ours or not. */
+    /** Checks a vote request. A candidate with a newer log is accepted even if its storage id is unknown. */
     boolean admitsCandidate(VoteRequestDecoder request, boolean logIsNewer) {
         int source = request.sourceNodeId();
         long diskId = named(request.diskId());
@@ -67,7 +71,7 @@ final class Admission {
         }
     }
 
-    /** A sender of version 1 names no disk. */
+    /** Maps the absent storage id of schema version 1 to 0. */
     @HotPath
     private static long named(long rawDiskId) {
         return rawDiskId == NO_DISK_NAMED ? 0 : rawDiskId;

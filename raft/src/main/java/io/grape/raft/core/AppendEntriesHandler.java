@@ -8,11 +8,13 @@ import io.grape.raft.core.membership.Membership;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes entries from the leader of this term.
+ * Handles AppendEntries requests on a follower (Raft paper, section 5.3 and figure 2). {@link TermGate} has already
+ * verified that the request is from the current term.
  *
- * <p>Paper, section 5.3 and figure 2, "AppendEntries RPC". Thread: the group's pipeline. Allocates nothing. Acceptance
- * leaves through {@code sendOnceDurable}: it claims that all up to the match index is on this disk. A conflict claims
- * nothing and leaves at once. The term gate has passed: the message is of our term.
+ * <p>A successful response asserts that the log is durable up to the match index, so it goes through
+ * {@code sendOnceDurable}. A rejection asserts nothing about storage and is sent immediately.
+ *
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class AppendEntriesHandler {
     private final RaftState state;
@@ -26,8 +28,10 @@ final class AppendEntriesHandler {
     }
 
     /**
-     * @param append  checked flyweight, valid during this call
-     * @param message buffer that the flyweight reads; holds the payloads
+     * Appends the request's entries, advances the commit index and queues the response.
+     *
+     * @param append validated flyweight, valid only during this call
+     * @param message buffer behind the flyweight, which contains the payloads
      */
     @HotPath
     void onAppend(AppendEntriesDecoder append, DirectBuffer message, long nowNs, RaftOutput out) {
@@ -53,7 +57,10 @@ final class AppendEntriesHandler {
                 append.readId());
     }
 
-    /** Consistency check. What is committed here is in every later leader's log (section 5.4.3), compacted or not. */
+    /**
+     * Performs the AppendEntries consistency check. A compacted entry always matches, because committed entries are
+     * in the log of every later leader (section 5.4.3).
+     */
     @HotPath
     private boolean holds(long prevLogIndex, long prevLogTerm) {
         long heldTerm = state.log.termAt(prevLogIndex);
@@ -63,7 +70,10 @@ final class AppendEntriesHandler {
         return heldTerm == prevLogTerm;
     }
 
-    /** Rules 3 and 4: removes what conflicts and whatever follows it, appends what is new. False if that cannot be. */
+    /**
+     * Applies rules 3 and 4: truncates the log at the first conflict and appends the new entries. Returns false if an
+     * entry conflicts with a committed entry or is malformed.
+     */
     @HotPath
     private boolean store(AppendEntriesDecoder append, DirectBuffer message, long prevLogIndex, int count, long nowNs) {
         RaftLog log = state.log;
@@ -114,7 +124,10 @@ final class AppendEntriesHandler {
         return true;
     }
 
-    /** Section 5.3, last paragraphs: the term of the conflicting entry and the first index that we store for it. */
+    /**
+     * Rejects the request, reporting the conflicting entry's term and the first local index of that term (end of
+     * section 5.3).
+     */
     @HotPath
     private void conflict(long prevLogIndex, AppendEntriesDecoder append, RaftOutput out) {
         long lastIndex = state.log.lastIndex();

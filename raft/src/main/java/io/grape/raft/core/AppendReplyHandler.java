@@ -6,11 +6,13 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Takes a follower's answer to an append.
+ * Handles AppendEntries responses on the leader (Raft paper, section 5.3). {@link TermGate} has already verified that
+ * this replica is the leader of the response's term.
  *
- * <p>Paper, section 5.3. Thread: the group's pipeline. Allocates nothing. The term gate has passed: this replica leads the
- * term of the answer. Match indices only rise, and only by answers of this term; a conflict moves next back only if it
- * answers a request that still stands.
+ * <p>A response never lowers the match index. A rejection lowers the next index only if the rejected request is not
+ * stale.
+ *
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class AppendReplyHandler {
     private final RaftState state;
@@ -19,12 +21,12 @@ final class AppendReplyHandler {
         this.state = state;
     }
 
-    /** @return whether the commit index rose */
+    /** Updates the peer's progress and returns whether the commit index advanced. */
     @HotPath
     boolean onReply(AppendReplyDecoder reply, Progress peer, long nowNs) {
         short outcome = reply.outcomeRaw();
         peer.isBehind(reply.isBehind() == 1);
-        // Of an older version the promise is the null value, which is below zero.
+        // Older schema versions have no promiseNs field; it decodes as the null value, which is negative.
         peer.backsLease(
                 state.rules.backsLease(reply.promiseNs(), state.config.timing().electionTimeoutNs()));
         if (outcome == AppendOutcome.ACCEPTED.value()) {
@@ -47,8 +49,9 @@ final class AppendReplyHandler {
     }
 
     /**
-     * Section 5.3: skips a term a round trip. If we hold entries of the follower's term the logs may meet at the last of
-     * them; otherwise nothing that the follower has of that term can stay.
+     * Computes the next index to probe, skipping one term per round trip (section 5.3). If the leader has entries of
+     * the conflicting term, the logs may match at the last of them. Otherwise all of the follower's entries of that
+     * term must be replaced.
      */
     @HotPath
     private long backUp(AppendReplyDecoder reply, Progress peer) {
@@ -60,7 +63,7 @@ final class AppendReplyHandler {
             if (low <= high) {
                 long last = TermSearch.lastAtMost(state.log, hintTerm, low, high);
                 if (last >= low && state.log.termAt(last) == hintTerm) {
-                    // Next must still fall, or the same probe would be refused for ever.
+                    // The next index must decrease, or the same probe would be rejected forever.
                     return Math.min(last + 1, Math.max(peer.next() - 1, hintIndex));
                 }
             }

@@ -3,12 +3,18 @@ package io.grape.raft.core;
 import io.grape.platform.HotPath;
 
 /**
- * Whether the state machine of a replica keeps up with its log. One that does not can lead, but clients would wait until it has
- * applied everything: a node that has just started reads its whole log and opens its files first, which can take seconds.
+ * Detects a state machine that lags behind the log. A lagging replica can be leader, but clients would stall until it
+ * catches up. After a restart, replaying the log and opening files can take seconds.
  *
- * <p>It is behind while something that was committed a heartbeat interval ago is not applied, while it does not know a leader and so
- * not how far the log goes, while its first answers would be slow ones, and for two election timeouts after any of these. A hint: it never
- * changes who may be elected. Thread: the group's pipeline.
+ * <p>A replica is considered behind while any of the following is true, and for two election timeouts afterwards:
+ *
+ * <ul>
+ *   <li>An entry committed more than a heartbeat interval ago has not been applied.
+ *   <li>No leader is known, so the commit index may be stale.
+ *   <li>The replica has not warmed up.
+ * </ul>
+ *
+ * <p>The result is a hint and never affects eligibility for election. Confined to the group's pipeline thread.
  */
 final class ApplyPace {
     private final RaftTiming timing;
@@ -23,11 +29,11 @@ final class ApplyPace {
     }
 
     /**
-     * Looks at how far it is.
+     * Updates the lag status.
      *
-     * @param appliedIndex last entry that the state machine has applied
-     * @param commitIndex  last entry that it may apply
-     * @param isReady      whether the commit index can be current, and answers would be as fast as they will be
+     * @param appliedIndex index of the last entry applied to the state machine
+     * @param commitIndex index of the last committed entry
+     * @param isReady whether a leader is known and the replica has warmed up
      */
     @HotPath
     void look(long appliedIndex, long commitIndex, boolean isReady, long nowNs) {
@@ -42,12 +48,15 @@ final class ApplyPace {
         isBehind = nowNs - behindNs < 2 * timing.electionTimeoutNs();
     }
 
-    /** Returns whether something that was committed a heartbeat interval ago was not applied at the last look. */
+    /**
+     * Returns whether, at the last update, a committed entry had been waiting to be applied for more than a heartbeat
+     * interval.
+     */
     boolean isLate() {
         return isLate;
     }
 
-    /** Returns whether clients would have to wait for this replica if it led; false if nobody ever looked. */
+    /** Returns whether clients would stall if this replica became leader; false before the first update. */
     @HotPath
     boolean isBehind() {
         return isBehind;

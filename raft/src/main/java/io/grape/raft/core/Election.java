@@ -6,10 +6,10 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.quorum.VoteResult;
 
 /**
- * The candidate's side of an election, before and after its term is raised.
+ * Sends vote requests and counts the responses, for both the pre-vote and the election (Raft paper, section 5.2;
+ * thesis, section 9.6).
  *
- * <p>Paper, section 5.2; thesis, section 9.6. Thread: the group's pipeline. Decides nothing about roles: it reports the
- * count and {@link RaftGroup} draws the conclusion.
+ * <p>This class only reports the result; {@link TermGate} changes the role. Confined to the group's pipeline thread.
  */
 final class Election {
     private final RaftState state;
@@ -20,15 +20,15 @@ final class Election {
         this.publisher = publisher;
     }
 
-    /** Asks whether a vote in the next term would be given. Nothing is staged and no term is raised. */
+    /** Requests pre-votes for the next term, without incrementing the term or writing to the log. */
     VoteResult askPreVotes(RaftOutput out) {
         return ask(state.term + 1, true, false, out.sendNow());
     }
 
     /**
-     * Asks for votes in the term just raised; the requests wait until our own vote is durable.
+     * Requests votes for the newly incremented term. The requests are sent once the candidate's own vote is durable.
      *
-     * @param transfer whether the leader asked for this election, so that voters need not protect it
+     * @param transfer whether the election is part of a leadership transfer, which overrides leader stickiness
      */
     VoteResult askVotes(boolean transfer, RaftOutput out) {
         return ask(state.term, false, transfer, state.rules.voteRequests(out));
@@ -47,7 +47,7 @@ final class Election {
         return state.tally.result(membership);
     }
 
-    /** Counts an answer that belongs to the election under way. */
+    /** Counts a response if it belongs to the current election, and returns the result so far. */
     VoteResult onReply(VoteReplyDecoder reply) {
         boolean preVote = reply.preVoteRaw() == BooleanType.TRUE.value();
         boolean granted = reply.grantedRaw() == BooleanType.TRUE.value();

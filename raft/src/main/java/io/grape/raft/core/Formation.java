@@ -1,23 +1,23 @@
 package io.grape.raft.core;
 
 /**
- * When a member whose disk is new may vote although no leader has taken it in.
+ * Determines when a member with empty storage may vote before a leader has admitted it.
  *
- * <p>A majority of the first members is not enough. Say A and B held a committed entry and C was never up. B is wiped, A is
- * down: B and C are a majority, neither has ever heard of the other, both are empty, and together they would elect a leader
- * that lacks what A holds. Only when <em>every</em> first member has said that it knows this node by no other disk can
- * nobody hold anything that an earlier disk of this node voted for or acknowledged.
+ * <p>Confirmation by a majority of the initial members is unsafe. Suppose A and B store a committed entry and C has
+ * never started. If B is wiped while A is down, B and C form a majority of empty nodes with no record of each other,
+ * and would elect a leader that lacks the entry. A node can rule out that it voted or acknowledged entries on earlier
+ * storage only when <em>every</em> initial member confirms that it has no other storage id on record for the node.
  */
 public enum Formation {
-    /** Every first member must have been heard. Once a cluster's life this takes one round trip. */
+    /** Requires confirmation from every initial member. This takes one round trip, when the cluster first starts. */
     ALL_MEMBERS,
 
     /**
-     * A majority of the first members is enough, once an election timeout has passed. The operator vouches that the absent
-     * members never were part of the cluster. If that is wrong, acknowledged writes are lost.
+     * Accepts confirmation from a majority of the initial members after one election timeout. The operator asserts
+     * that the absent members never participated in the cluster; if they did, acknowledged writes can be lost.
      */
     WITHOUT_ABSENT,
 
-    /** The owner vouches that this disk is the one that always was this node. */
+    /** Requires no confirmation. The caller guarantees that this node has never used other storage. */
     VOUCHED
 }

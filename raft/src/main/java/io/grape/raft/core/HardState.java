@@ -1,20 +1,20 @@
 package io.grape.raft.core;
 
 /**
- * What must survive a restart besides the log (paper, figure 2, "persistent state").
+ * The state that must survive a restart in addition to the log (Raft paper, figure 2, "persistent state").
  *
- * @param term        latest term seen
- * @param votedFor    node voted for in that term, or {@link RaftGroup#NO_NODE}
- * @param commitIndex a lower bound of what is committed; never above the recovered log's end
+ * @param term latest term seen
+ * @param votedFor node voted for in that term, or {@link RaftGroup#NO_NODE}
+ * @param commitIndex lower bound on the commit index; at most the last index of the recovered log
  */
 public record HardState(long term, int votedFor, long commitIndex) {
-    /** Of a node that never ran. */
+    /** The initial state of a new replica. */
     public static final HardState NEW = new HardState(0, RaftGroup.NO_NODE, 0);
 
-    /** Refuses negative terms and indices. */
+    /** Rejects a negative term or commit index. */
     public HardState {
         if (term < 0 || commitIndex < 0) {
-            throw new IllegalArgumentException("term and commitIndex must not be negative");
+            throw new IllegalArgumentException("term and commitIndex must not be negative: term=" + term + " commitIndex=" + commitIndex);
         }
     }
 }

@@ -1,18 +1,22 @@
 package io.grape.raft.core;
 
 /**
- * The first moments after a follower was told that the process of its leader has ended: there is nobody to wait for, so it asks for
- * pre-votes at once, and again after pauses that double.
+ * Shortens the election timer after the leader's process is reported to have stopped. The follower starts a pre-vote
+ * immediately and retries with exponential backoff.
  *
- * <p>Only pre-votes are hurried. They change nothing, and a majority must have given the leader up, so a wrong word costs a few messages.
- * Haste is over as soon as a term rises or a leader is heard, and an election that fails then is repeated as any other. Since all
- * followers are told at about the same time, chance would not keep them from splitting the vote: of two that ask, one
- * {@linkplain #goesBefore goes before} the other. Thesis, section 9.6; docs/adr/0092. Thread: the group's pipeline.
+ * <p>Only the pre-vote (Raft thesis, section 9.6) is accelerated. It changes no state and succeeds only if a majority
+ * considers the leader failed, so a false report costs just a few messages. Normal timeouts resume when the term
+ * increases or a message arrives from a leader.
+ *
+ * <p>All followers detect the failure at about the same time, so randomization would not prevent split votes. A
+ * deterministic {@linkplain #goesBefore tie-break} decides between concurrent pre-candidates.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class Haste {
     private final RaftTiming timing;
 
-    /** Between two attempts; 0 while there is no haste. */
+    /** Minimum delay between attempts; 0 while the timer is inactive. */
     private long pauseNs;
 
     Haste(RaftTiming timing) {
@@ -20,10 +24,10 @@ final class Haste {
     }
 
     /**
-     * Begins.
+     * Activates the timer.
      *
-     * @param isBehind whether clients would wait for this replica if it led
-     * @return how long it lets others go first that are better suited, nanoseconds
+     * @param isBehind whether the local state machine is lagging
+     * @return delay before the first attempt in nanoseconds, which gives better-suited replicas a head start
      */
     long begin(boolean isBehind) {
         pauseNs = timing.knockIntervalNs();
@@ -31,7 +35,7 @@ final class Haste {
         return timing.delayByPriorityNs(intervalNs) + (isBehind ? intervalNs / 2 : 0);
     }
 
-    /** Pre-votes are asked for. */
+    /** Doubles the backoff, or deactivates the timer once the backoff would reach half the election timeout. */
     void onAttempt() {
         pauseNs = 2 * pauseNs < timing.electionTimeoutNs() / 2 ? 2 * pauseNs : 0;
     }
@@ -44,12 +48,15 @@ final class Haste {
         return pauseNs > 0;
     }
 
-    /** Returns the least time until the next attempt, nanoseconds. */
+    /** Returns the minimum delay before the next attempt, in nanoseconds. */
     long pauseNs() {
         return pauseNs;
     }
 
-    /** Of two replicas with equal logs that ask at the same time. By turns, so that one node does not get all groups. */
+    /**
+     * Breaks the tie between concurrent pre-candidates with equal logs. The order alternates by group id, so that one
+     * node does not win every group.
+     */
     static boolean goesBefore(int nodeId, int rivalNodeId, int groupId) {
         return (nodeId < rivalNodeId) == (groupId % 2 == 0);
     }

@@ -6,11 +6,13 @@ import io.grape.raft.core.liveness.BeatAdapter;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Takes one group's heartbeat, or the answer to it, out of a frame that many groups share.
+ * Handles one group's part of a coalesced heartbeat or heartbeat response, after {@link TermGate} has checked the
+ * term. See the Raft paper, section 5.2, and for reads section 8 and thesis section 6.4.
  *
- * <p>Paper, section 5.2; reads: section 8 and thesis, section 6.4. Thread: the group's pipeline. Allocates nothing. The term
- * gate has passed. An answer says that its sender still follows this leader, and nothing of its disk; so it leaves at once,
- * where the answer to an append would wait for a force.
+ * <p>A heartbeat response only confirms leadership and asserts nothing about storage. Unlike an AppendEntries
+ * response, it does not wait for fsync.
+ *
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class HeartbeatHandler {
     private final RaftState state;
@@ -21,7 +23,7 @@ final class HeartbeatHandler {
         this.hibernation = hibernation;
     }
 
-    /** Follower: commits as far as the logs are known to be the same, and answers. */
+    /** Advances the follower's commit index as far as the logs are known to match, and queues a response. */
     @HotPath
     void onHeartbeat(BeatAdapter beat, RaftOutput out) {
         long index = beat.index();
@@ -43,7 +45,7 @@ final class HeartbeatHandler {
                         hibernation.onHeartbeat(beat.state(), index));
     }
 
-    /** Leader: the peer is there, and follows. */
+    /** Records on the leader that the peer is reachable and still acknowledges its leadership. */
     @HotPath
     void onAnswer(BeatAdapter beat, Progress peer, long nowNs) {
         peer.answered(beat.requestId(), beat.readId(), nowNs);

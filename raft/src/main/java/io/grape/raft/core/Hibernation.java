@@ -6,22 +6,27 @@ import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressState;
 
 /**
- * Lets a group rest that has nothing to do, so that a thousand idle groups cost what one does.
+ * Stops the heartbeats and election timers of an idle group, so that idle cost does not grow with the number of
+ * groups.
  *
- * <p>The leader asks its peers to rest once all of them hold, durably, all of its log and all of it is committed. A
- * follower that holds the very same stops its election timer and relies on the leader's <em>node</em> being heard, which
- * one frame a peer shows for all groups. Once every peer rests the leader stops its heartbeats. Anything that happens
- * wakes a replica: a proposal, a read, a message, the loss of a node or its restart. A replica that missed a word stays
- * awake, or stands for election by pre-vote, which wakes the others and which they refuse while the leader's node lives.
+ * <p>The leader requests hibernation once its entire log is committed and durable on every peer. A follower with an
+ * identical log stops its election timer and relies on node-level heartbeats, which all groups share. When every peer
+ * has agreed, the leader stops its per-group heartbeats.
  *
- * <p>A resting leader answers no read by what it knew when it went to rest: its lease runs out by itself, since nothing
- * renews it, and ReadIndex asks a quorum as always. Thread: the group's pipeline. Allocates nothing.
+ * <p>A replica wakes on a proposal, a read, a message, or the failure or restart of a node. A replica that misses the
+ * request stays awake and may start a pre-vote. This wakes the other replicas, which do not grant it while the
+ * leader's node is alive.
+ *
+ * <p>Hibernation cannot cause stale reads: the lease expires because it is not renewed, and ReadIndex always contacts
+ * a quorum.
+ *
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class Hibernation {
     private final RaftState state;
     private long activeNs;
 
-    /** Whether some peer was asked to rest, and nothing has happened since. */
+    /** Whether a hibernation request has been sent since the last activity. */
     private boolean asked;
 
     Hibernation(RaftState state, long nowNs) {
@@ -29,7 +34,7 @@ final class Hibernation {
         this.activeNs = nowNs;
     }
 
-    /** The leader has something to do: it is awake, and waits a while before it asks its peers to rest again. */
+    /** Wakes the replica and restarts the idle timeout. */
     @HotPath
     void stir(long nowNs) {
         activeNs = nowNs;
@@ -38,13 +43,14 @@ final class Hibernation {
         }
     }
 
-    /** A message came, whatever it is; returns whether a follower rested until now. */
+    /** Wakes the replica for an incoming message, and returns whether it was a hibernating follower. */
     @HotPath
     boolean wakes(long nowNs) {
         boolean rested = state.isResting && state.role == Role.FOLLOWER;
         stir(nowNs);
         if (rested) {
-            // Its node was heard within an election timeout; the group's own leader must show itself within another.
+            // The leader's node was reachable within the last election timeout. Give the leader a full timeout to make
+            // contact.
             long assumedNs = nowNs - state.config.timing().electionTimeoutNs() / 2;
             state.lastLeaderContactNs = Math.max(state.lastLeaderContactNs, assumedNs);
             state.resetElectionTimer(nowNs);
@@ -52,7 +58,7 @@ final class Hibernation {
         return rested;
     }
 
-    /** A follower that something woke wants to hear its leader, which may rest, unless that is who woke it. */
+    /** Wakes the leader after this follower has woken, unless the leader itself sent the message that woke it. */
     void callLeader(long nowNs, RaftOutput out) {
         if (state.role == Role.FOLLOWER
                 && state.leaderNodeId != RaftGroup.NO_NODE
@@ -63,7 +69,10 @@ final class Hibernation {
         }
     }
 
-    /** Ends the rest of a role: what was asked of the peers is void, and they get an election timeout to be heard again. */
+    /**
+     * Ends hibernation and cancels pending hibernation requests. A woken leader gives its peers a full election
+     * timeout to respond.
+     */
     void end(long nowNs) {
         boolean rested = state.isResting;
         state.isResting = false;
@@ -77,7 +86,7 @@ final class Hibernation {
         }
     }
 
-    /** Leader: the state that its next heartbeat to a peer says. */
+    /** Returns the state to send in the leader's next heartbeat to the peer, and records any hibernation request. */
     @HotPath
     short stateFor(Progress peer, long requestId, long nowNs) {
         if (!mayRest(nowNs)) {
@@ -110,14 +119,14 @@ final class Hibernation {
         return true;
     }
 
-    /** Whether all of the log is on this disk and committed, and no change of members is under way. */
+    /** Returns whether the entire log is durable and committed, with no membership change in progress. */
     @HotPath
     private boolean isSettled() {
         long lastIndex = state.log.lastIndex();
         return state.commitIndex == lastIndex && state.durableIndex == lastIndex && !state.isChangePending();
     }
 
-    /** Leader: a peer answered a heartbeat. */
+    /** Handles the state reported in a heartbeat response on the leader. */
     @HotPath
     void onAnswer(short beatState, long requestId, Progress peer, long nowNs) {
         if (beatState == BeatState.WOKEN.value()) {
@@ -137,7 +146,7 @@ final class Hibernation {
         return true;
     }
 
-    /** Follower: the leader's heartbeat says what it wants; returns what this replica does. */
+    /** Handles the state requested in the leader's heartbeat, and returns the state to report in the response. */
     @HotPath
     short onHeartbeat(short beatState, long index) {
         if (state.pace.isBehind()) {
@@ -150,9 +159,9 @@ final class Hibernation {
     }
 
     /**
-     * A node is lost, or began another life.
+     * Handles the failure or restart of a node.
      *
-     * @return whether this replica rested and is awake now
+     * @return whether this replica woke from hibernation
      */
     boolean onNodeGone(int nodeId, long nowNs) {
         if (!state.isResting || !state.rules.heedsLostNode()) {

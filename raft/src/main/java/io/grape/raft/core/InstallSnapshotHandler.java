@@ -6,11 +6,13 @@ import io.grape.raft.core.membership.Membership;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes a snapshot from the leader of this term, chunk by chunk.
+ * Handles InstallSnapshot requests on a follower (Raft paper, section 7 and figure 13).
  *
- * <p>Paper, section 7 and figure 13. Thread: the group's pipeline. Chunks are stored in order only; a reply says where the
- * next one must begin. With the last chunk the snapshot is made durable, the log is reset and the members are replaced, in
- * one batch; the reply that says so waits until that batch is durable.
+ * <p>Chunks are stored strictly in order, and each response carries the next expected offset. After the last chunk,
+ * one batch installs the snapshot, resets the log and replaces the membership. The final response is sent once that
+ * batch is durable.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class InstallSnapshotHandler {
     private final RaftState state;

@@ -14,11 +14,14 @@ import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tells the other members which life of which disk this is, and learns from them whether it may take part.
+ * Exchanges storage ids and incarnations with the other members, to establish whether this replica may vote.
  *
- * <p>A replica introduces itself at each start, and again less and less often until it is answered. On a new disk the
- * answers form it (see {@link Formation}): each first member has to say that it knows this node as this disk only. Any other
- * answer withholds this replica's vote; the answer that this is an old copy does so for good. Thread: the group's pipeline.
+ * <p>A replica sends its identity at every startup and retries with exponential backoff. With empty storage, it
+ * bootstraps once the initial members confirm that they have no other storage id on record for it (see
+ * {@link Formation}). Until then it does not vote. A response that identifies its storage as rolled back excludes it
+ * permanently.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class Introductions {
     private static final int LOSS_KNOWN = 1;
@@ -45,7 +48,7 @@ final class Introductions {
         this.done = !state.lives.isTracked();
     }
 
-    /** Introduces this replica when it is time to, and forms it when it may. */
+    /** Sends any requests that are due, and completes the bootstrap if its conditions are met. */
     void tick(long nowNs, RaftOutput out) {
         if (done) {
             return;
@@ -59,7 +62,7 @@ final class Introductions {
         }
     }
 
-    /** Returns when {@link #tick} has something to do. */
+    /** Returns the time at which {@link #tick} must next be called. */
     long nextDueNs() {
         return done ? Long.MAX_VALUE : nextNs;
     }
@@ -86,8 +89,8 @@ final class Introductions {
         }
         attempts++;
         done = !mustForm() && (allAnswered || attempts >= ATTEMPTS_OF_A_FORMED_REPLICA);
-        // While it must form it also looks whether the absent have had their time, so the pause stays below a timeout
-        // or two.
+        // The backoff is capped at one or two election timeouts, because this timer also ends the wait for absent
+        // members during bootstrap.
         nextNs = nowNs + (state.config.timing().heartbeatIntervalNs() << Math.min(attempts - 1, MAX_BACK_OFF));
     }
 
@@ -95,7 +98,7 @@ final class Introductions {
         publisher.introduction(out.sendNow(), nodeId, LifeVerdict.ASKED, 0, 0);
     }
 
-    /** Whether this replica is a first member on a disk that does not belong to the group yet. */
+    /** Returns whether this replica is an initial member whose storage has not joined the group yet. */
     private boolean mustForm() {
         return !state.lives.isJoined()
                 && !state.lives.isExcluded()
@@ -116,9 +119,9 @@ final class Introductions {
     }
 
     /**
-     * Takes an introduction or the answer to one.
+     * Handles a handshake request or response.
      *
-     * @return whether this replica has just learnt that it may never vote again
+     * @return whether this message permanently excluded the local replica from voting
      */
     boolean onIntroduction(IntroductionDecoder message, long nowNs, RaftOutput out) {
         int source = message.sourceNodeId();
@@ -182,20 +185,25 @@ final class Introductions {
                 return first;
             }
             default -> {
-                // NOT_A_MEMBER: a change of members takes this node in, or nothing does.
+                // NOT_A_MEMBER: only a membership change can admit this node.
             }
         }
         return false;
     }
 
-    /** A confirmation is of one disk: if that first member is wiped before we have formed, the new one must confirm too. */
+    /**
+     * Records a confirmation with the sender's storage id. If the sender is wiped before the bootstrap completes, it
+     * must confirm again.
+     */
     private void confirm(int source, long diskId) {
         confirmedBy.put(source, diskId);
     }
 
     /**
-     * Returns whether the peer lacks what its earlier life acknowledged in this term, and does not say that it knows. It is
-     * told, and heard no more.
+     * Detects a restarted peer that has lost entries it acknowledged in this term, without reporting a possible loss.
+     * Such a peer is notified and excluded.
+     *
+     * @return whether the peer was excluded
      */
     @HotPath
     boolean noticesLoss(AppendReplyDecoder reply, Progress peer, RaftOutput out) {
@@ -222,7 +230,7 @@ final class Introductions {
         state.lives.exclude(nodeId);
     }
 
-    /** Once a kind, a node and a life of this process. */
+    /** Reports each kind of event at most once per node in this incarnation. */
     private void notice(LifeNotice kind, int nodeId, RaftOutput out) {
         IntHashSet nodes = noticed.computeIfAbsent(kind, key -> new IntHashSet());
         if (!nodes.contains(nodeId) && out.notice(kind, state.config.groupId(), nodeId)) {

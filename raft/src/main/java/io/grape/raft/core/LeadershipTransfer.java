@@ -4,10 +4,12 @@ import io.grape.raft.core.progress.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands leadership to a voter that has caught up. Thesis, section 3.10.
+ * Transfers leadership to a voter once its log has caught up (Raft thesis, section 3.10).
  *
- * <p>Thread: the group's pipeline. While it goes on nothing is accepted, so that the target can catch up; after an election
- * timeout it is given up and proposals are taken again. The lease is not: the target may still stand.
+ * <p>Proposals are rejected during a transfer so that the target can catch up. After an election timeout the transfer
+ * is aborted and proposals resume. The lease stays revoked, because the target may still campaign.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class LeadershipTransfer {
     private final RaftState state;
@@ -20,7 +22,7 @@ final class LeadershipTransfer {
         this.publisher = publisher;
     }
 
-    /** @return false if the target is not another voter */
+    /** Starts a transfer. Returns false if the target is this node or is not a voter. */
     boolean begin(int target, long nowNs) {
         int chosen = target == RaftGroup.NO_NODE ? mostCaughtUp(nowNs) : target;
         if (chosen == state.config.nodeId() || !state.membership().isIncoming(chosen)) {
@@ -33,7 +35,10 @@ final class LeadershipTransfer {
         return true;
     }
 
-    /** At the end of a batch: asks the target to stand once it holds the whole log, or gives up. */
+    /**
+     * Sends TimeoutNow once the target has the entire log, or aborts the transfer at its deadline. Called at the end
+     * of each batch.
+     */
     void proceed(long nowNs, RaftOutput out) {
         Progress peer = state.transferTarget == RaftGroup.NO_NODE ? null : state.peers.find(state.transferTarget);
         if (peer == null || nowNs >= state.transferDeadlineNs) {
@@ -48,7 +53,10 @@ final class LeadershipTransfer {
         }
     }
 
-    /** A leader that is no voter any more names its successor, so that nobody has to wait for a timeout. */
+    /**
+     * Sends TimeoutNow to a successor when the leader is no longer a voter, so that the group need not wait for an
+     * election timeout.
+     */
     void resign(long nowNs, RaftOutput out) {
         Progress peer = state.peers.find(mostCaughtUp(nowNs));
         if (peer != null && peer.match() == state.log.lastIndex()) {
@@ -62,7 +70,10 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Of the voters that would keep nobody waiting the one that holds most; if there is none, of those that were heard lately; else of all. */
+    /**
+     * Selects the best voter to take over. Prefers recently active peers, then those without apply lag, then the
+     * highest match index.
+     */
     private int mostCaughtUp(long nowNs) {
         int best = RaftGroup.NO_NODE;
         long bestMatch = -1;

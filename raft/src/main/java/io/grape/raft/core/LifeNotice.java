@@ -1,21 +1,24 @@
 package io.grape.raft.core;
 
-/** What an operator should read about the lives of nodes; each comes once a life of this process. */
+/**
+ * Results of member identity checks that should be logged for the operator. A replica reports each event at most once
+ * per node until it restarts.
+ */
 public enum LifeNotice {
-    /** Nothing. */
+    /** No event. */
     NONE,
-    /** This replica may vote: every first member has been heard. */
+    /** The initial members have confirmed this replica's identity, so it may vote. */
     FORMED,
-    /** This replica has waited an election timeout for a first member that it must hear before it may vote. */
+    /** The bootstrap has waited more than an election timeout for an initial member to respond. */
     WAITS_FOR_MEMBER,
-    /** A peer's disk is not the one that is the member of this name. */
+    /** A peer's storage id differs from the one recorded for its node id. */
     PEER_HAS_OTHER_DISK,
-    /** A peer runs on an old copy of its disk. */
+    /** A peer is running on an outdated copy of its data directory. */
     PEER_HAS_OLD_COPY,
-    /** A peer holds less than it acknowledged to this leader in an earlier life. */
+    /** A peer has lost entries that it acknowledged to this leader in an earlier incarnation. */
     PEER_LOST_ACKNOWLEDGED,
-    /** The others know this node by another disk. */
+    /** Another member has a different storage id on record for this node. */
     SELF_HAS_OTHER_DISK,
-    /** The others know a later life of this disk, or that it lost what it acknowledged. */
+    /** Another member has seen a later incarnation of this storage, or detected that it lost acknowledged entries. */
     SELF_IS_EXCLUDED
 }

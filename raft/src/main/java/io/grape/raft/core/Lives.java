@@ -8,23 +8,29 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.membership.MembershipHistory;
 
 /**
- * Judges from which life of which disk a message comes, and whether this replica's own disk may vote.
+ * Validates the sender's storage id and incarnation, and decides whether the local replica is eligible to vote.
  *
- * <p>A member is a disk, not a name. Who is heard: the disk that the configuration binds the member to; before that the disk
- * that was heard first. Of that disk, the latest life that is remembered or a later one. A life is heard only once it is
- * remembered durably, so that nothing counts that a crash of ours could let an older copy contradict.
+ * <p>A node id alone does not identify a member. A message must carry the storage id that the configuration binds to
+ * the sender or, before there is a binding, the first storage id seen. Its incarnation must be the latest one on
+ * record, or later. Messages from a new incarnation are accepted only after it is recorded durably; otherwise a local
+ * crash could let an older copy of the sender contradict them.
  *
- * <p>Two kinds of message are heard from another disk too, because our configuration may be the older one. What a leader
- * sends claims only that a quorum elected it, and that quorum judged its disk. A vote is asked of whoever the log names;
- * a candidate whose log is newer than ours may hold a configuration that we lack, and gets a vote like any other, once a
- * term and a disk.
+ * <p>Because the local configuration may be outdated, two kinds of message are accepted with a different storage id:
  *
- * <p>Whether this disk may vote: once the log binds this member to it, or once it has formed (see {@link Formation}), and
- * never if it is known to have lost what it acknowledged.
+ * <ul>
+ *   <li>Messages from a leader, since the quorum that elected it validated its storage id.
+ *   <li>Vote requests from a candidate with a newer log, which may contain a newer configuration. Only one storage id
+ *       can receive the vote in each term.
+ * </ul>
  *
- * <p>What cannot be detected: an old copy of a disk whose later lives no living member has ever heard; a loss of
- * acknowledged entries that no leader notices within the term in which they were acknowledged and that leaves the start
- * counter as it was. Rows 28 and 31 of the list of pitfalls. Thread: the group's pipeline.
+ * <p>The local replica may vote once the log binds it to its storage id or it has bootstrapped (see
+ * {@link Formation}). It may never vote if it is known to have lost acknowledged entries.
+ *
+ * <p>Two failures cannot be detected: a rollback whose later incarnations no surviving member has seen, and a loss of
+ * acknowledged entries that leaves the start counter intact and is not found by the leader within the same term. See
+ * docs/design/member-identity.md.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class Lives {
     private final RaftState state;
@@ -32,7 +38,7 @@ final class Lives {
     private final boolean tracked;
     private final int self;
 
-    /** Slots whose life was learnt in this process and may not be durable yet, as bits; beyond 64 all wait. */
+    /** Bit set of table slots whose incarnation may not be durable yet. Slots 63 and above share the last bit. */
     private long unsettled;
 
     private long prunedThrough;
@@ -47,7 +53,7 @@ final class Lives {
         this.prunedThrough = state.commitIndex;
     }
 
-    /** Returns whether a message of this life may be heard. */
+    /** Returns whether to accept a message with this sender identity. */
     @HotPath
     boolean hears(int source, long diskId, long incarnation) {
         int slot = table.find(source);
@@ -61,24 +67,27 @@ final class Lives {
         return hearsAnew(source, diskId, incarnation);
     }
 
-    /** Returns whether what a leader sends from this life may be heard. */
+    /** Returns whether to accept a leader's message with this sender identity. */
     @HotPath
     boolean hearsLeader(int source, long diskId, long incarnation) {
         return hears(source, diskId, incarnation) || isReplacement(source, diskId, incarnation);
     }
 
-    /** Returns whether a vote may be given to this life, whose log is newer than ours or not. */
+    /** Returns whether to accept a vote request with this sender identity. */
     boolean hearsCandidate(int source, long diskId, long incarnation, boolean logIsNewer) {
         return hears(source, diskId, incarnation) || (logIsNewer && isReplacement(source, diskId, incarnation));
     }
 
-    /** A vote is for a disk: of two that run under one name only one gets it, also across a restart of ours. */
+    /**
+     * Returns whether this storage id may receive the term's vote. If two data directories share a node id, only one
+     * gets the vote, even across a local restart.
+     */
     boolean mayVoteAgainFor(int votedFor, long term, long diskId) {
         boolean first = votedFor == RaftGroup.NO_NODE;
         return first || !tracked || (votedTerm == term && votedDiskId == diskId);
     }
 
-    /** Notes the disk that got the vote of a term. */
+    /** Records the storage id that received the vote in a term. */
     void votedFor(long term, long diskId) {
         votedTerm = term;
         votedDiskId = diskId;
@@ -105,7 +114,10 @@ final class Lives {
         return isSettled(table.find(source));
     }
 
-    /** Returns what is known of a life: KNOWN also if it is the first, or a later one than the one that is remembered. */
+    /**
+     * Checks an identity against the records. An identity seen for the first time, or a later incarnation, is also
+     * reported as KNOWN.
+     */
     LifeVerdict judge(int source, long diskId, long incarnation) {
         if (isOtherThanBound(source, diskId)) {
             return LifeVerdict.OTHER_DISK;
@@ -117,7 +129,8 @@ final class Lives {
         long known = table.diskId(slot);
         boolean bound = diskId != 0 && state.membership().diskId(source) == diskId;
         if (known != diskId) {
-            // A version that named no disk, a configuration that knows better, or a disk of ours that has no past.
+            // The recorded storage id may be replaced if it is absent (schema version 1), the configuration binds the
+            // new one, or this replica has not joined yet.
             boolean replaces = known == 0 || bound || (tracked && !isJoined());
             return replaces || !state.rules.isOtherDisk(true) ? LifeVerdict.KNOWN : LifeVerdict.OTHER_DISK;
         }
@@ -129,14 +142,14 @@ final class Lives {
         return state.rules.isOfEarlierLife(admitted) ? LifeVerdict.LATER_LIFE : LifeVerdict.KNOWN;
     }
 
-    /** Whether the configuration says that the member is another disk. */
+    /** Returns whether the configuration binds the member to a different storage id. */
     @HotPath
     private boolean isOtherThanBound(int source, long diskId) {
         long bound = state.membership().diskId(source);
         return bound != 0 && state.rules.isOtherDisk(bound != diskId);
     }
 
-    /** Notes a member's life, durably if lives are tracked. */
+    /** Records a member's identity, and stages it in the log if identity tracking is enabled. */
     void remember(int source, long diskId, long incarnation) {
         int slot = table.find(source);
         if (slot != LifeTable.NULL_SLOT
@@ -169,12 +182,12 @@ final class Lives {
         return 1L << Math.min(slot, Long.SIZE - 1);
     }
 
-    /** Returns whether this replica may vote and stand. */
+    /** Returns whether this replica may vote and campaign. */
     boolean mayTakePart() {
         return state.rules.mayTakePart(isJoined()) && state.rules.mayTakePartUnderRepair(state.log.isUnderRepair());
     }
 
-    /** Returns whether this disk is the member of this name. */
+    /** Returns whether the local storage has been accepted as the member with this node id. */
     boolean isJoined() {
         if (!tracked) {
             return true;
@@ -189,24 +202,27 @@ final class Lives {
                 : own != LifeTable.NULL_SLOT || state.config.life().formation() == Formation.VOUCHED;
     }
 
-    /** Returns whether only the owner of this process says that the disk may vote, so that it must be noted. */
+    /** Returns whether the storage is trusted by the bootstrap policy but not yet recorded as bootstrapped. */
     boolean isVouchedFor() {
         return tracked
                 && state.config.life().formation() == Formation.VOUCHED
                 && table.find(self) == LifeTable.NULL_SLOT;
     }
 
-    /** Notes durably that this disk may vote. */
+    /** Records in the log that the local storage may vote. */
     void form() {
         put(self, state.config.diskId(), state.config.incarnation(), LifeTable.FORMED);
     }
 
-    /** Notes durably that this disk may never vote again. */
+    /** Records in the log that the local storage may never vote again. */
     void excludeSelf() {
         put(self, state.config.diskId(), state.config.incarnation(), LifeTable.EXCLUDED);
     }
 
-    /** Notes durably that a peer lost what it acknowledged; it is heard no more until it is another disk. */
+    /**
+     * Records in the log that a peer lost acknowledged entries. Its messages are ignored until it rejoins with new
+     * storage.
+     */
     void exclude(int nodeId) {
         int slot = table.find(nodeId);
         if (slot != LifeTable.NULL_SLOT) {
@@ -214,19 +230,19 @@ final class Lives {
         }
     }
 
-    /** Returns whether this disk is known to have lost what it acknowledged, or to be an old copy. */
+    /** Returns whether the local storage is known to have been rolled back or to have lost acknowledged entries. */
     boolean isExcluded() {
         int own = table.find(self);
         return own != LifeTable.NULL_SLOT && table.state(own) == LifeTable.EXCLUDED;
     }
 
-    /** Returns the disk that a node is remembered as; 0 for a node that is not. */
+    /** Returns the node's recorded storage id, or 0 if there is none. */
     long diskOf(int nodeId) {
         int slot = table.find(nodeId);
         return slot == LifeTable.NULL_SLOT ? 0 : table.diskId(slot);
     }
 
-    /** Returns the life that a node is remembered in; 0 for a node that is not. */
+    /** Returns the node's recorded incarnation, or 0 if there is none. */
     long incarnationOf(int nodeId) {
         int slot = table.find(nodeId);
         return slot == LifeTable.NULL_SLOT ? 0 : table.incarnation(slot);
@@ -236,7 +252,7 @@ final class Lives {
         return tracked;
     }
 
-    /** The disk of a peer that a configuration may bind it to: one that is remembered durably. 0 if there is none. */
+    /** Returns the storage id that a configuration may bind to the node, or 0 if none is recorded durably. */
     long diskToBind(int nodeId) {
         if (nodeId == self) {
             return state.config.diskId();
@@ -246,7 +262,7 @@ final class Lives {
         return heard && state.log.livesAreDurable() ? table.diskId(slot) : 0;
     }
 
-    /** A member whose removal is committed may come back as another disk, so what is known of it is forgotten. */
+    /** Deletes the records of members whose removal is committed, so that they can rejoin with new storage. */
     void forgetRemoved() {
         MembershipHistory history = state.history;
         if (!tracked || history.currentIndex() <= prunedThrough || state.commitIndex <= prunedThrough) {

@@ -10,10 +10,13 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * Changes the members: through a joint configuration that is left by itself once it is committed.
+ * Changes the membership using joint consensus, and leaves the joint configuration automatically once it is committed
+ * (Raft paper, section 6; thesis, sections 4.1 to 4.3).
  *
- * <p>Paper, section 6; thesis, sections 4.1 to 4.3; no change before the term's first commit (Ongaro 2015, raft-dev).
- * Thread: the group's pipeline. A configuration is in force from the moment it is appended.
+ * <p>A configuration takes effect as soon as it is appended. No change starts before the leader has committed an
+ * entry in its term (Ongaro 2015, raft-dev).
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class MembershipChange {
     private final RaftState state;
@@ -22,7 +25,10 @@ final class MembershipChange {
         this.state = state;
     }
 
-    /** @return index of the entry that begins the change, or a refusal of {@link RaftGroup#changeMembership} */
+    /**
+     * Starts a change, and returns the index of its first entry or an error code of
+     * {@link RaftGroup#changeMembership}.
+     */
     long begin(Membership target, long nowNs) {
         boolean committedInTerm = state.commitIndex >= state.termStartIndex;
         if (!state.rules.mayChangeMembership(state.isChangePending(), committedInTerm)) {
@@ -37,8 +43,9 @@ final class MembershipChange {
     }
 
     /**
-     * Whether the new voters could commit the change. It is in force from the moment it is appended, so without them the group would stand
-     * still until they are back, though the voters before were enough. A new leader has heard nobody until it is answered.
+     * Returns whether a majority of the target's voters is active. A configuration takes effect when it is appended,
+     * so without that majority the change would stall a healthy group. A peer counts only after it has responded to
+     * this leader.
      */
     boolean hearsMajority(Membership target, long nowNs) {
         int heard = 0;
@@ -54,8 +61,9 @@ final class MembershipChange {
     }
 
     /**
-     * Begins a group with this replica as its only voter: the log's first entry says so, bound to this disk, so that every later member
-     * learns it as it learns any other. Term 1 is the first in which anything can be written; the election comes after it.
+     * Creates a group with this replica as its only voter. The configuration and storage id are written as the first
+     * log entry, so that later members receive them through normal replication. The entry precedes the first election
+     * and uses term 1, the lowest valid entry term.
      */
     boolean found(long nowNs) {
         boolean isBlank = state.log.lastIndex() == RaftLog.NULL_INDEX
@@ -77,7 +85,7 @@ final class MembershipChange {
         return true;
     }
 
-    /** Leaves a joint configuration that is committed: the new voters alone decide from here on. */
+    /** Appends the final configuration once the joint configuration is committed. */
     void leaveJoint(long nowNs) {
         Membership current = state.membership();
         if (current.isJoint() && state.history.currentIndex() <= state.commitIndex) {
@@ -86,8 +94,8 @@ final class MembershipChange {
     }
 
     /**
-     * Binds members to the disks that were heard from them, so that from then on every replica, and every later one, knows
-     * which disk is the member. Waits while another change is under way.
+     * Appends a configuration that binds members to their reported storage ids, so that all current and future
+     * replicas can validate them. Deferred while another change is in progress.
      */
     void bindDisks(long nowNs) {
         if (!state.lives.isTracked()
@@ -113,13 +121,16 @@ final class MembershipChange {
         }
     }
 
-    /** Whether the committed configuration has no vote for this leader. */
+    /** Returns whether the latest configuration is committed and does not include this leader as a voter. */
     boolean isRemoved() {
         return state.history.currentIndex() <= state.commitIndex
                 && state.rules.mustStepDown(state.membership().isVoter(state.config.nodeId()));
     }
 
-    /** Who is to vote must vote already, or have caught up as a learner; else the change could block commits for long. */
+    /**
+     * Returns whether the node is already a voter, or a learner that has caught up. Promoting a lagging learner could
+     * block commits for a long time.
+     */
     boolean mayVote(int nodeId) {
         if (state.membership().isVoter(nodeId)) {
             return true;
@@ -132,7 +143,10 @@ final class MembershipChange {
                 && state.log.lastIndex() - peer.match() <= state.config.limits().maxEntriesPerAppend();
     }
 
-    /** On a new disk a member votes only once its log says that it is the member; before, it would be a vote short. */
+    /**
+     * Returns whether the peer has replicated its own storage id binding. Until then it would count as a voter but be
+     * unable to vote.
+     */
     private boolean holdsItsBinding(Progress peer) {
         return state.membership().diskId(peer.nodeId()) != 0 && peer.match() >= state.history.currentIndex();
     }

@@ -8,9 +8,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encoded messages, one after the other in one buffer, each with its destination.
+ * A list of encoded messages and their destinations, stored contiguously in one buffer.
  *
- * <p>Grows when it must and never shrinks, so a warm list allocates nothing. Thread: its owner's.
+ * <p>The list grows on demand and never shrinks, so it does not allocate in steady state. Not thread-safe.
  */
 public final class MessageList {
     private static final int ALIGNMENT = 8;
@@ -29,43 +29,43 @@ public final class MessageList {
         lengths = new int[64];
     }
 
-    /** Returns how many messages there are. */
+    /** Returns the number of messages. */
     public int count() {
         return count;
     }
 
-    /** Returns the node that message {@code i} is for. */
+    /** Returns the destination of message {@code i}. */
     public int destinationNodeId(int i) {
         return destinations[i];
     }
 
-    /** Returns the buffer that holds every message; valid until the list is cleared. */
+    /** Returns the buffer that contains the messages. Its contents are valid until the list is cleared. */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** Returns where message {@code i} begins in {@link #buffer()}: at its message header. */
+    /** Returns the offset of the header of message {@code i} in {@link #buffer()}. */
     public int offset(int i) {
         return offsets[i];
     }
 
-    /** Returns the bytes of message {@code i}, header included. */
+    /** Returns the length of message {@code i} in bytes, including the header. */
     public int length(int i) {
         return lengths[i];
     }
 
-    /** Returns the bytes that all messages take. */
+    /** Returns the total size of all messages in bytes. */
     public int bytes() {
         return end;
     }
 
-    /** Forgets every message. */
+    /** Removes all messages. */
     public void clear() {
         count = 0;
         end = 0;
     }
 
-    /** Makes room for a message of at most so many bytes and returns where it begins. */
+    /** Reserves space for a message of up to {@code maxLength} bytes and returns its offset. */
     @HotPath
     int begin(int maxLength) {
         if (end + maxLength > buffer.capacity() || count == offsets.length) {
@@ -74,12 +74,12 @@ public final class MessageList {
         return end;
     }
 
-    /** Returns the buffer to encode into, at the offset that {@link #begin} gave. */
+    /** Returns the buffer to encode into, at the offset returned by {@link #begin}. */
     MutableDirectBuffer target() {
         return buffer;
     }
 
-    /** Accepts the message that was encoded after {@link #begin}. */
+    /** Adds the message that was encoded after {@link #begin}. */
     @HotPath
     void commit(int destinationNodeId, int length) {
         destinations[count] = destinationNodeId;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Of a group whose log is never compacted. */
+/** An empty snapshot store for groups that never compact their log. */
 final class NoSnapshots implements SnapshotStore {
     private static final long CANNOT_RECEIVE = -1;
 
@@ -46,11 +46,11 @@ final class NoSnapshots implements SnapshotStore {
 
     @Override
     public boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length) {
-        throw new IllegalStateException("nothing is being received");
+        throw new IllegalStateException("cannot write chunk: snapshots are disabled for this group");
     }
 
     @Override
     public void install(long index, long term, Membership membership) {
-        throw new IllegalStateException("nothing is being received");
+        throw new IllegalStateException("cannot install snapshot: snapshots are disabled for this group");
     }
 }

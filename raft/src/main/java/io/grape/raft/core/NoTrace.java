@@ -2,7 +2,7 @@ package io.grape.raft.core;
 
 import org.agrona.DirectBuffer;
 
-/** The trace of production: none. */
+/** A trace that ignores all events. Used in production. */
 final class NoTrace implements RaftTrace {
     @Override
     public void started(long term, int votedFor, long commitIndex, long lastIndex, long lastTerm) {}

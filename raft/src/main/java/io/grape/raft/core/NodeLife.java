@@ -1,28 +1,28 @@
 package io.grape.raft.core;
 
 /**
- * Which life of which disk a replica is.
+ * Identifies one run of a node's process on a data directory.
  *
- * @param diskId      drawn at random when the data directory was made; 0 if lives are not told apart, as in tests of
- *                    something else: then the replica vouches for itself and remembers peers only in memory
- * @param incarnation this life of it, see {@link io.grape.raft.core.identity.Incarnation}
- * @param formation   when the replica may vote on a new disk
- * @param mayForget   whether a power cut may take back what this replica acknowledged, by its sync policy
+ * @param diskId random id generated when the data directory was created; 0 disables identity tracking (for tests), so
+ *     that the replica trusts its own storage and records peers in memory only
+ * @param incarnation id of this run; see {@link io.grape.raft.core.lives.Incarnation}
+ * @param formation when the replica may vote if its storage is empty
+ * @param mayForget whether the sync policy allows a power failure to lose acknowledged entries
  */
 public record NodeLife(long diskId, long incarnation, Formation formation, boolean mayForget) {
-    /** Refuses a negative disk. */
+    /** Rejects a negative storage id. */
     public NodeLife {
         if (diskId < 0) {
-            throw new IllegalArgumentException("diskId must not be negative");
+            throw new IllegalArgumentException("storageId must not be negative: " + diskId);
         }
     }
 
-    /** Returns a life that is not told apart from others by its disk. */
+    /** Returns an identity without a storage id, which disables identity tracking. */
     public static NodeLife ofIncarnation(long incarnation) {
         return new NodeLife(0, incarnation, Formation.VOUCHED, false);
     }
 
-    /** Returns whether lives are told apart, and remembered durably. */
+    /** Returns whether storage ids and incarnations are validated and recorded durably. */
     public boolean isTracked() {
         return diskId != 0;
     }

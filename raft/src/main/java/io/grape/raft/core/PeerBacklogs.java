@@ -5,29 +5,32 @@ import java.util.function.IntToLongFunction;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Leaves entries in the log while the stream to their peer is backed up.
+ * Pauses appends to a peer whose stream is congested.
  *
- * <p>Each group has a window of its own, but all share one stream to a node, which takes 2 MiB that it cannot send yet and drops the rest. Behind an
- * append that was dropped all others travel in vain, and heartbeats and votes are dropped with it (docs/adr/0102). Thread: the pipeline's.
+ * <p>Each group has its own in-flight window, but all groups share one stream per node. The stream buffers 2 MiB and
+ * drops anything beyond that, including heartbeats and votes. A dropped append also causes the peer to reject the
+ * appends that follow it.
+ *
+ * <p>Confined to the pipeline thread.
  */
 final class PeerBacklogs {
     private static final int USUAL_BYTES = 1 << 20;
 
-    /** For a group that has nothing on its way, so that one which catches up does not shut it out. */
+    /** Higher limit for a group with no appends in flight, so that a group that is catching up cannot starve it. */
     private static final int MOST_BYTES = 3 << 19;
 
     private final IntToLongFunction waitingBytes;
     private final Int2IntCounterMap addedBytes = new Int2IntCounterMap(0);
 
-    /** @param waitingBytes of earlier batches, by node */
+    /** @param waitingBytes maps a node id to the number of unsent bytes from earlier batches */
     PeerBacklogs(IntToLongFunction waitingBytes) {
         this.waitingBytes = waitingBytes;
     }
 
     /**
-     * Counts an append in, unless it has to wait.
+     * Reserves capacity for an append, or returns false if the append must wait.
      *
-     * @param isFirst whether all earlier ones of its group are answered
+     * @param isFirst whether the group has no appends in flight to this peer
      */
     @HotPath
     boolean admit(int nodeId, int bytes, boolean isFirst) {
@@ -38,7 +41,7 @@ final class PeerBacklogs {
         return true;
     }
 
-    /** The batch was handed to the streams. */
+    /** Resets the per-batch counts after the batch has been passed to the transport. */
     @HotPath
     void clear() {
         addedBytes.clear();

@@ -15,13 +15,13 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Bytes in, flyweights out: checks a message before anything of it is believed.
+ * Validates incoming Raft messages and wraps them in flyweight decoders.
  *
- * <p>What comes from the network may be cut, wrong or hostile. Every length is compared with what is there before it is
- * followed, so that no decoder ever reads beyond the message, and nothing here throws.
+ * <p>Network input may be truncated, corrupt or malicious. Every length is bounds-checked before use, so decoders
+ * never read past the message and invalid input never throws. Not thread-safe.
  */
 final class RaftAdapter {
-    /** The message cannot be used. */
+    /** Returned by {@link #wrap} for an invalid message. */
     static final int MALFORMED = -1;
 
     private static final int HEADER = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -39,28 +39,28 @@ final class RaftAdapter {
 
     final IntroductionDecoder introduction = new IntroductionDecoder();
 
-    /** Where the payloads of {@link #appendEntries} begin in the message's buffer. */
+    /** Offset of the {@link #appendEntries} payloads in the message buffer. */
     int payloadsOffset;
 
-    /** Where the configuration of {@link #installSnapshot} is in the message's buffer, and where its chunk is. */
+    /** Offset of the {@link #installSnapshot} configuration in the message buffer. */
     int configurationOffset;
 
     int configurationLength;
     int chunkOffset;
     int chunkLength;
 
-    /** Entries of {@link #appendEntries}. */
+    /** Number of entries in {@link #appendEntries}. */
     int entryCount;
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
-    /** Returns the schema version of the sender of the message that was wrapped last. */
+    /** Returns the schema version of the most recently wrapped message. */
     @HotPath
     int senderVersion() {
         return header.version();
     }
 
-    /** Checks a message and wraps the decoder of its template; returns the template id or {@link #MALFORMED}. */
+    /** Validates a message and wraps the matching decoder. Returns the template id or {@link #MALFORMED}. */
     @HotPath
     int wrap(DirectBuffer buffer, int offset, int length) {
         if (offset < 0 || length < HEADER || length > buffer.capacity() - offset) {
@@ -120,13 +120,16 @@ final class RaftAdapter {
         return good ? template : MALFORMED;
     }
 
-    /** The version to decode by: a block without the fields of version 2 is read as version 1, whatever its header says. */
+    /**
+     * Returns the version to decode with. A block too short for the version 2 fields is read as version 1, regardless
+     * of its header.
+     */
     @HotPath
     private static int readAs(int version, int block, int fullBlock) {
         return block < fullBlock ? 1 : version;
     }
 
-    /** The newest version whose fields are all in the block of an answer to an append. */
+    /** Returns the highest schema version whose AppendReply fields fit in the block. */
     @HotPath
     private static int versionOfReply(int block) {
         if (block >= AppendReplyDecoder.BLOCK_LENGTH) {
@@ -148,7 +151,10 @@ final class RaftAdapter {
         return r.term() >= 0 && r.matchIndex() >= 0 && r.hintIndex() >= 0;
     }
 
-    /** Entries are counted, their terms rise from the previous entry's to the leader's, and their lengths add up. */
+    /**
+     * Checks that the entries fit in the message, that their terms are non-decreasing between {@code prevLogTerm} and
+     * the leader's term, and that their lengths sum to the payload length.
+     */
     @HotPath
     private boolean isSane(DirectBuffer buffer, int groupOffset, int end) {
         long term = appendEntries.term();
@@ -190,7 +196,9 @@ final class RaftAdapter {
         return payloadBytes == sum && payloadsOffset + payloadBytes <= end;
     }
 
-    /** The two runs of bytes are there, and the chunk lies within the snapshot. */
+    /**
+     * Checks that both variable-length fields fit in the message and that the chunk is within the snapshot's bounds.
+     */
     private boolean isSaneSnapshot(DirectBuffer buffer, int offset, int end) {
         if (end - offset < 2 * LENGTH_FIELD) {
             return false;

@@ -5,15 +5,15 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Everything that one replica of one group is told at its start.
+ * Startup configuration of one replica of a Raft group.
  *
- * @param groupId     group; every message names it
- * @param nodeId      this node, not negative
- * @param members     node ids of the first voters; an empty list makes a node that only listens until it is added
- * @param timing      clocks
- * @param limits      bounds
- * @param seed        source of the randomised timeouts; the same seed gives the same history
- * @param life        which life of which disk this is; travels in every message
+ * @param groupId group id, sent in every message
+ * @param nodeId local node id, non-negative
+ * @param members node ids of the initial voters; if empty, the replica stays passive until it is added to the group
+ * @param timing timeouts and intervals
+ * @param limits size and flow control limits
+ * @param seed seed for randomized timeouts, which makes runs reproducible
+ * @param life local storage id and incarnation, sent in every message
  */
 public record RaftConfig(
         int groupId,
@@ -23,23 +23,23 @@ public record RaftConfig(
         RaftLimits limits,
         long seed,
         NodeLife life) {
-    /** Refuses negative or doubled ids. */
+    /** Rejects negative or duplicate ids. */
     public RaftConfig {
         members = List.copyOf(members);
         if (groupId < 0 || nodeId < 0) {
-            throw new IllegalArgumentException("groupId and nodeId must not be negative");
+            throw new IllegalArgumentException("groupId and nodeId must not be negative: groupId=" + groupId + " nodeId=" + nodeId);
         }
         if (new HashSet<>(members).size() != members.size()) {
-            throw new IllegalArgumentException("members are named twice: " + members);
+            throw new IllegalArgumentException("duplicate node id in members: " + members);
         }
         for (int member : members) {
             if (member < 0) {
-                throw new IllegalArgumentException("a member's node id must not be negative: " + members);
+                throw new IllegalArgumentException("member node ids must not be negative: " + members);
             }
         }
     }
 
-    /** A replica whose disk is not told apart from others. */
+    /** Creates a configuration with identity tracking disabled. */
     public RaftConfig(
             int groupId,
             int nodeId,
@@ -51,13 +51,13 @@ public record RaftConfig(
         this(groupId, nodeId, members, timing, limits, seed, NodeLife.ofIncarnation(incarnation));
     }
 
-    /** Returns the life of the node's process; travels in every message. */
+    /** Returns the local incarnation, which is sent in every message. */
     @HotPath
     public long incarnation() {
         return life.incarnation();
     }
 
-    /** Returns the node's disk, or 0; travels in every message. */
+    /** Returns the local storage id, or 0 if identity tracking is disabled. */
     @HotPath
     public long diskId() {
         return life.diskId();

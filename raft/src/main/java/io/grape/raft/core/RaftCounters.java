@@ -1,7 +1,8 @@
 package io.grape.raft.core;
 
 /**
- * What an operator and a test want to count. Plain fields, written by the pipeline's thread; each only grows.
+ * Monotonic event counters of one replica, for metrics and tests. Written by the pipeline thread without
+ * synchronization.
  */
 public final class RaftCounters {
     long malformed;
@@ -19,62 +20,68 @@ public final class RaftCounters {
 
     RaftCounters() {}
 
-    /** Returns messages that were truncated, contradicted themselves or were of an unknown kind. */
+    /** Returns the number of messages that were truncated, inconsistent or of an unknown type. */
     public long malformed() {
         return malformed;
     }
 
-    /** Returns messages of another group, or from a node that they cannot come from. */
+    /** Returns the number of messages addressed to another group or from an invalid sender. */
     public long foreign() {
         return foreign;
     }
 
-    /** Returns messages of an older term, or answers to requests that no longer stand. */
+    /** Returns the number of messages from an older term and responses to superseded requests. */
     public long stale() {
         return stale;
     }
 
-    /** Returns vote requests ignored because a leader is alive (thesis, section 4.2.3). */
+    /** Returns the number of vote requests ignored because the leader was alive (Raft thesis, section 4.2.3). */
     public long sticky() {
         return sticky;
     }
 
-    /** Returns appends that contradict a committed entry; anything but 0 is a defect or a lost disk. */
+    /**
+     * Returns the number of appends that conflicted with a committed entry. A non-zero value indicates a bug or data
+     * loss.
+     */
     public long commitConflicts() {
         return commitConflicts;
     }
 
-    /** Returns appends that asked again because no answer came in time. */
+    /** Returns the number of appends retried after a response timeout. */
     public long retransmits() {
         return retransmits;
     }
 
-    /** Returns durable acknowledgements of entries that have since been replaced. */
+    /** Returns the number of durability notifications for entries that had already been overwritten. */
     public long staleDurableAcks() {
         return staleDurableAcks;
     }
 
-    /** Returns elections that this replica started (terms it raised). */
+    /** Returns the number of elections started by this replica, excluding pre-votes. */
     public long elections() {
         return elections;
     }
 
-    /** Returns messages from an earlier life of a peer, or from a copy of it that knows less. */
+    /**
+     * Returns the number of messages from an earlier incarnation of a peer, or from a peer that lost acknowledged
+     * entries.
+     */
     public long oldIncarnations() {
         return oldIncarnations;
     }
 
-    /** Returns messages from a disk that is not the one that is the member of this name. */
+    /** Returns the number of messages whose storage id differed from the one recorded for the sender. */
     public long otherDisks() {
         return otherDisks;
     }
 
-    /** Returns vote requests left unanswered because this replica may not vote: its disk is new, or lost something. */
+    /** Returns the number of vote requests ignored because the local storage is new or has lost data. */
     public long votesWithheld() {
         return votesWithheld;
     }
 
-    /** Returns snapshots installed here. */
+    /** Returns the number of snapshots installed on this replica. */
     public long snapshotsInstalled() {
         return snapshotsInstalled;
     }

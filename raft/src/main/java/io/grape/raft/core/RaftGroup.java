@@ -9,41 +9,44 @@ import io.grape.raft.core.read.ReadQueue;
 import org.agrona.DirectBuffer;
 
 /**
- * One replica of one Raft group: what its pipeline may ask of it and hand to it.
+ * One replica of a Raft group, and the entry point to the Raft core (Raft paper, figures 2 and 4).
  *
- * <p>Deterministic: the same construction and the same calls give the same outputs. Thread: the group's pipeline, for every
- * method. Nothing here blocks, and in steady state nothing allocates. A batch of calls ends with {@link #endOfBatch}; then
- * the owner sends {@code sendNow}, makes what is staged in the log durable, sends {@code sendOnceDurable} and calls
- * {@link #onDurable}.
+ * <p>The caller passes in messages, ticks and proposals in batches, and ends each batch with {@link #endOfBatch}. It
+ * then sends the {@code sendNow} messages, syncs the staged log writes, sends the {@code sendOnceDurable} messages
+ * and calls {@link #onDurable}.
  *
- * <p>Paper, figures 2 and 4.
+ * <p>The replica is deterministic: the same inputs produce the same outputs. All methods must be called on the
+ * group's pipeline thread. They never block, and do not allocate in steady state.
  */
 public final class RaftGroup {
-    /** No node: nobody voted for, or no leader known. */
+    /** Null node id, used when no vote has been cast or no leader is known. */
     public static final int NO_NODE = -1;
 
-    /** {@link #propose}: this replica does not lead; {@link #leaderNodeId()} is a hint. */
+    /** Returned by {@link #propose} if this replica is not the leader; {@link #leaderNodeId()} gives a hint. */
     public static final long NOT_LEADER = -1;
 
-    /** {@link #propose}: too many bytes are uncommitted; try again later. */
+    /** Returned by {@link #propose} if the limit on uncommitted bytes is reached. Retry later. */
     public static final long BACK_PRESSURE = -2;
 
-    /** {@link #propose}: this replica leads but takes nothing yet, or nothing any more; try again soon. */
+    /**
+     * Returned by {@link #propose} if the leader's own vote is not durable yet or it is transferring leadership.
+     * Retry shortly.
+     */
     public static final long NOT_READY = -3;
 
-    /** {@link #propose}: the payload is longer than an append may be. */
+    /** Returned by {@link #propose} if the payload exceeds the maximum append size. */
     public static final long TOO_LARGE = -4;
 
-    /** What an uncommitted entry costs besides its payload. */
+    /** Bytes counted against the uncommitted limit for each entry, in addition to its payload. */
     static final int ENTRY_OVERHEAD_BYTES = 64;
 
-    /** {@link #changeMembership}: a new voter must catch up as a learner first. */
+    /** Returned by {@link #changeMembership} if a new voter has not caught up as a learner. */
     public static final long NOT_CAUGHT_UP = -5;
 
-    /** {@link #leaseReadIndex}: no lease is held; ask {@link #readIndex}. */
+    /** Returned by {@link #leaseReadIndex} if there is no valid lease. Use {@link #readIndex} instead. */
     public static final long NO_LEASE = -6;
 
-    /** {@link #changeMembership}: the members are not those any more that the caller looked at. */
+    /** Returned by {@link #changeMembership} if the configuration index differs from the expected one. */
     public static final long CONFIGURATION_CHANGED = -7;
 
     private final RaftState state;
@@ -52,10 +55,10 @@ public final class RaftGroup {
     /**
      * Creates a replica whose log is never compacted.
      *
-     * @param log       recovered; everything in it is durable
-     * @param recovered hard state that belongs to the log
-     * @param nowNs     injected monotonic clock, nanoseconds
-     * @throws IllegalArgumentException if the hard state claims more than the log holds
+     * @param log recovered log, which must be fully durable
+     * @param recovered hard state recovered with the log
+     * @param nowNs current monotonic time in nanoseconds
+     * @throws IllegalArgumentException if the hard state is inconsistent with the log
      */
     public RaftGroup(RaftConfig config, RaftLog log, HardState recovered, long nowNs) {
         this(config, log, SnapshotStore.NONE, recovered, nowNs);
@@ -64,22 +67,22 @@ public final class RaftGroup {
     /**
      * Creates a replica.
      *
-     * @param log       recovered; everything in it is durable, and it begins at most one entry after the snapshot
-     * @param snapshots this group's snapshots
-     * @param recovered hard state that belongs to the log
-     * @param nowNs     injected monotonic clock, nanoseconds
-     * @throws IllegalArgumentException if the hard state claims more than the log holds, or entries are missing between
-     *     snapshot and log
+     * @param log recovered log, which must be fully durable and start no later than the entry after the snapshot
+     * @param snapshots this group's snapshot store
+     * @param recovered hard state recovered with the log
+     * @param nowNs current monotonic time in nanoseconds
+     * @throws IllegalArgumentException if the hard state is inconsistent with the log, or there is a gap between the
+     *     snapshot and the log
      */
     public RaftGroup(RaftConfig config, RaftLog log, SnapshotStore snapshots, HardState recovered, long nowNs) {
         this(config, log, snapshots, recovered, nowNs, RaftTrace.NONE);
     }
 
     /**
-     * Creates a replica that tells a trace what it does.
+     * Creates a replica that reports its events to a trace.
      *
-     * @param trace of this replica alone
-     * @throws IllegalArgumentException as the constructor without a trace
+     * @param trace event listener; must not be shared with other replicas
+     * @throws IllegalArgumentException if the hard state, snapshot and log are inconsistent
      */
     public RaftGroup(
             RaftConfig config, RaftLog log, SnapshotStore snapshots, HardState recovered, long nowNs, RaftTrace trace) {
@@ -101,9 +104,9 @@ public final class RaftGroup {
     }
 
     /**
-     * Takes one Raft message, header included. What is malformed, foreign or stale is counted and otherwise ignored.
+     * Processes one Raft message. Malformed, misaddressed and stale messages are counted and dropped.
      *
-     * @param message valid during this call
+     * @param message encoded message including its header; not retained after this call
      */
     @HotPath
     public void step(DirectBuffer message, int offset, int length, long nowNs, RaftOutput out) {
@@ -111,26 +114,31 @@ public final class RaftGroup {
     }
 
     /**
-     * Takes this group's part of a frame of heartbeats or of answers. What is foreign or stale is counted and otherwise ignored.
+     * Processes this group's part of a coalesced heartbeat or response. Misaddressed and stale heartbeats are counted
+     * and dropped.
      *
-     * @param beat stands at the part; valid during this call
+     * @param beat adapter positioned at this group's element; not retained after this call
      */
     @HotPath
     public void step(BeatAdapter beat, long nowNs, RaftOutput out) {
         gate.stepFrame(beat, nowNs, out);
     }
 
-    /** Lets time pass: elections, and the end of a leader that hears no quorum. {@link #endOfBatch} must follow. */
+    /**
+     * Runs expired timers, which may start an election or make a leader without a quorum step down. Must be followed
+     * by {@link #endOfBatch}.
+     */
     @HotPath
     public void tick(long nowNs, RaftOutput out) {
         gate.tick(nowNs, out);
     }
 
     /**
-     * Appends an entry to the leader's log; it is sent at the end of the batch.
+     * Appends an entry to the leader's log. Replication starts at the end of the batch.
      *
-     * @param entryType SBE value of {@code EntryType}; configurations go through {@link #changeMembership}
-     * @return the entry's index, or {@link #NOT_LEADER}, {@link #BACK_PRESSURE}, {@link #NOT_READY}, {@link #TOO_LARGE}
+     * @param entryType SBE value of {@code EntryType}; use {@link #changeMembership} for configuration entries
+     * @return the entry's index, or {@link #NOT_LEADER}, {@link #BACK_PRESSURE}, {@link #NOT_READY} or
+     *     {@link #TOO_LARGE}
      */
     @HotPath
     public long propose(short entryType, DirectBuffer payload, int offset, int length, long nowNs, RaftOutput out) {
@@ -140,7 +148,7 @@ public final class RaftGroup {
         if (state.waitsForOwnVote() || state.transferTarget != NO_NODE) {
             return NOT_READY;
         }
-        assert entryType != EntryType.CONFIGURATION.value() : "changeMembership proposes configurations";
+        assert entryType != EntryType.CONFIGURATION.value() : "configuration entries must be proposed through changeMembership";
         RaftLimits limits = state.config.limits();
         if (length > limits.maxBytesPerAppend()) {
             return TOO_LARGE;
@@ -157,9 +165,9 @@ public final class RaftGroup {
     }
 
     /**
-     * The log is durable through this entry, and all that was staged before it.
+     * Reports that the given entry and all writes staged before it are durable.
      *
-     * @param term of the entry; if the log now holds another one there, the call is ignored
+     * @param term the entry's term; the call is ignored if the entry has since been overwritten
      */
     @HotPath
     public void onDurable(long term, long index, long nowNs, RaftOutput out) {
@@ -167,9 +175,11 @@ public final class RaftGroup {
     }
 
     /**
-     * Asks for an index that makes a read linearizable; it comes back in {@code out.reads()} with the token.
+     * Starts a ReadIndex request for a linearizable read. The result is reported with the token in
+     * {@code out.reads()}.
      *
-     * @return false if this replica does not lead or holds too many reads; the token then never comes back
+     * @return false if this replica is not the leader or too many reads are pending, in which case no result is
+     *     reported
      */
     @HotPath
     public boolean readIndex(long token, long nowNs, RaftOutput out) {
@@ -182,8 +192,9 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns the index at which a read is linearizable without asking anybody, or {@link #NO_LEASE}. The caller waits until
-     * it is applied, reads, and then asks {@link #holdsLease} again with a new time: the process may have been paused.
+     * Returns the read index for a lease-based linearizable read, or {@link #NO_LEASE}. The caller must wait until
+     * the index is applied, perform the read, and then check {@link #holdsLease} with a fresh timestamp, because the
+     * process may have been paused.
      */
     @HotPath
     public long leaseReadIndex(long nowNs) {
@@ -191,18 +202,21 @@ public final class RaftGroup {
         return mayRead && state.holdsLease(nowNs) ? state.commitIndex : NO_LEASE;
     }
 
-    /** Returns whether no other node can have been elected by now. Thesis, section 6.4.1. */
+    /**
+     * Returns whether the leader lease is valid, meaning that no other leader can have been elected (Raft thesis,
+     * section 6.4.1).
+     */
     @HotPath
     public boolean holdsLease(long nowNs) {
         return state.holdsLease(nowNs);
     }
 
     /**
-     * Begins to hand leadership over, for instance before a clean stop. Until it is done, or an election timeout has passed,
-     * proposals are answered with {@link #NOT_READY}. Thesis, section 3.10.
+     * Starts a leadership transfer, for example before a clean shutdown (Raft thesis, section 3.10). Proposals fail
+     * with {@link #NOT_READY} until the transfer completes or an election timeout elapses.
      *
-     * @param target a voter, or {@link #NO_NODE} for the one that has caught up most
-     * @return false if this replica does not lead or the target is not another voter
+     * @param target a voter, or {@link #NO_NODE} to select the most up-to-date voter
+     * @return false if this replica is not the leader or the target is not another voter
      */
     public boolean transferLeadership(int target, long nowNs) {
         if (state.role != Role.LEADER) {
@@ -213,20 +227,26 @@ public final class RaftGroup {
     }
 
     /**
-     * Tells how far the state machine is, and whether it answers as fast as it will. Others learn from it whether clients would wait for
-     * this replica if it led.
+     * Reports the applied index and whether the state machine has warmed up. The group uses this to avoid choosing a
+     * lagging replica as leader.
      */
     @HotPath
     public void onApplied(long index, boolean isWarm, long nowNs) {
         state.pace.look(index, state.commitIndex, isWarm && state.leaderNodeId != NO_NODE, nowNs);
     }
 
-    /** Tells that the process did not run for so long until now: nobody's silence in that time counts. */
+    /**
+     * Reports that the process has just resumed from a pause. The pause does not count towards failure detection
+     * timeouts.
+     */
     public void onPaused(long pausedNs) {
         state.paused(pausedNs);
     }
 
-    /** Returns whether this replica leads and another voter lives, holds the whole log and applies it: then a transfer takes no time. */
+    /**
+     * Returns whether this replica is the leader and could transfer leadership to the node without delay. The node
+     * must be an active voter with the entire log and no apply lag.
+     */
     public boolean mayTakeOver(int nodeId, long nowNs) {
         Progress peer = state.role == Role.LEADER ? state.peers.find(nodeId) : null;
         return peer != null
@@ -237,32 +257,33 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns whether this replica leads and has heard the member within so many nanoseconds. The peers of a resting leader say
-     * nothing; it is woken when the node of one of them is not heard.
+     * Returns whether this replica is the leader and the member responded within the given time. All peers of a
+     * hibernating leader count as active, because a node failure would have woken it.
      */
     public boolean hasHeard(int nodeId, long withinNs, long nowNs) {
         Progress peer = state.role == Role.LEADER ? state.peers.find(nodeId) : null;
         return peer != null && (state.isResting || nowNs - peer.lastContactNs() <= withinNs);
     }
 
-    /** Returns whether this replica leads and is handing its office over. */
+    /** Returns whether this replica is the leader and a leadership transfer is in progress. */
     @HotPath
     public boolean isTransferring() {
         return state.role == Role.LEADER && state.transferTarget != NO_NODE;
     }
 
     /**
-     * Begins to change the members to the target; voters change through a joint configuration, which is left by itself. Paper,
-     * section 6. The change is over when {@link #membership()} equals the target and its entry is committed.
+     * Starts a membership change (Raft paper, section 6). A change of voters passes through a joint configuration,
+     * which is left automatically. The change is complete when {@link #membership()} equals the target and its entry
+     * is committed.
      *
-     * @param target members outside of a change; every new voter must be a learner that has caught up
-     * @return index of the first entry of the change, or {@link #NOT_LEADER}, {@link #NOT_READY} (a change is under way, or
-     *     nothing of this term is committed yet) or {@link #NOT_CAUGHT_UP}
-     * @throws IllegalArgumentException if the target has no voter or is joint
+     * @param target desired non-joint membership; every new voter must be a learner that has caught up
+     * @return index of the change's first entry, or {@link #NOT_LEADER}, {@link #NOT_READY} (another change is in
+     *     progress, or no entry of this term is committed yet) or {@link #NOT_CAUGHT_UP}
+     * @throws IllegalArgumentException if the target has no voters or is joint
      */
     public long changeMembership(Membership target, long nowNs) {
         if (target.incomingCount() == 0 || target.isJoint()) {
-            throw new IllegalArgumentException("not a membership to change to: " + target);
+            throw new IllegalArgumentException("target membership must have at least one voter and must not be joint: " + target);
         }
         if (state.role != Role.LEADER) {
             return NOT_LEADER;
@@ -275,11 +296,13 @@ public final class RaftGroup {
     }
 
     /**
-     * Begins to change the members if they are still those that the caller looked at, and if the new voters could commit it.
+     * Starts a membership change only if the configuration is unchanged and a majority of the target's voters is
+     * active.
      *
-     * @param expectedConfigurationIndex {@link #configurationIndex()} as it was then
-     * @return as the other one, or {@link #CONFIGURATION_CHANGED}; NOT_READY also while no majority of the new voters is heard
-     * @throws IllegalArgumentException as the other one
+     * @param expectedConfigurationIndex the {@link #configurationIndex()} on which the caller based the change
+     * @return {@link #CONFIGURATION_CHANGED}, {@link #NOT_READY} if no such majority is active, or the result of
+     *     {@link #changeMembership(Membership, long)}
+     * @throws IllegalArgumentException if the target has no voters or is joint
      */
     public long changeMembership(Membership target, long expectedConfigurationIndex, long nowNs) {
         boolean leads = state.role == Role.LEADER;
@@ -289,30 +312,34 @@ public final class RaftGroup {
         return leads && !gate.hearsMajority(target, nowNs) ? NOT_READY : changeMembership(target, nowNs);
     }
 
-    /** Makes a replica without past or members the only voter of a new group, on one node alone; false if it has any. */
+    /**
+     * Makes this replica the only voter of a new group. Must be called on only one node. Returns false if the replica
+     * already has entries, a snapshot or members.
+     */
     public boolean found(long nowNs) {
         return gate.found(nowNs);
     }
 
-    /** Returns the index of the entry that brought the members in force: their version. */
+    /** Returns the log index of the current configuration, which serves as its version. */
     public long configurationIndex() {
         return state.history.currentIndex();
     }
 
-    /** Returns whether the members in force are joint or not committed yet, so that no other change can begin. */
+    /** Returns whether the current configuration is joint or uncommitted, which blocks further changes. */
     public boolean isMembershipChanging() {
         return state.isChangePending();
     }
 
-    /** Returns whether this replica leads and the node, a learner mostly, could be given a vote now. */
+    /** Returns whether this replica is the leader and the node is a voter or a learner that is ready for promotion. */
     public boolean mayVote(int nodeId) {
         return state.role == Role.LEADER && gate.mayVote(nodeId);
     }
 
     /**
-     * Lets the log begin after {@code index}, which a durable snapshot must cover.
+     * Discards log entries up to and including {@code index}.
      *
-     * @return false if the entries are still needed: not in a durable snapshot, not committed, or in the way of a stream
+     * @return false if the entries are uncommitted, not covered by a durable snapshot, or needed by a peer that is
+     *     receiving a snapshot
      */
     public boolean compactTo(long index, long nowNs) {
         if (index > state.snapshots.index()
@@ -327,8 +354,9 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns the oldest snapshot that a live peer is being sent, or {@link Long#MAX_VALUE}. The owner keeps it, and all
-     * entries after it, or the peer would need a snapshot again as soon as it has this one.
+     * Returns the index of the oldest snapshot being sent to an active peer, or {@link Long#MAX_VALUE} if there is
+     * none. The caller must retain that snapshot and all later entries; otherwise the peer would immediately need
+     * another snapshot.
      */
     public long streamedSnapshotIndex(long nowNs) {
         return state.role == Role.LEADER
@@ -336,16 +364,16 @@ public final class RaftGroup {
                 : Long.MAX_VALUE;
     }
 
-    /** Ends a batch: a leader writes to its peers, before its own log goes to disk. */
+    /** Ends a batch. A leader queues appends to its peers without waiting for its own log to be synced. */
     @HotPath
     public void endOfBatch(long nowNs, RaftOutput out) {
         gate.endOfBatch(nowNs, out);
     }
 
     /**
-     * Returns when {@link #tick} and {@link #endOfBatch} must be called although nothing else happens: an election, a
-     * heartbeat, a repeat, the end of a leader. {@link Long#MIN_VALUE} means with the owner's next tick, and
-     * {@link Long#MAX_VALUE} never. It can change with every other call.
+     * Returns the next timer deadline, at which {@link #tick} and {@link #endOfBatch} must be called even without
+     * input. {@link Long#MIN_VALUE} means the next tick and {@link Long#MAX_VALUE} means never. Any other call may
+     * change the deadline.
      */
     @HotPath
     public long nextDueNs() {
@@ -353,37 +381,41 @@ public final class RaftGroup {
     }
 
     /**
-     * Tells the replica that a node was not heard for an election timeout, or began another life. Whoever runs groups that may
-     * rest ({@link RaftTiming#hibernateAfterNs}) must say so; {@link io.grape.raft.core.liveness.NodeLiveness} knows.
+     * Reports that a node has restarted or has been unreachable for an election timeout, as detected by
+     * {@link io.grape.raft.core.liveness.NodeLiveness}. Must be called if hibernation is enabled
+     * ({@link RaftTiming#hibernateAfterNs}).
      *
-     * @return whether the replica rested because of that node and is awake now; then {@link #nextDueNs()} has changed
+     * @return whether the replica woke from hibernation, which changes {@link #nextDueNs()}
      */
     public boolean onNodeGone(int nodeId, long nowNs) {
         return gate.onNodeGone(nodeId, nowNs);
     }
 
     /**
-     * Tells the replica that the process of a node seems to have ended: its followers need not wait for their timeout. A hint, which is
-     * safe to give wrongly, and is not heeded where leaders read by lease.
+     * Reports that a node's process appears to have stopped, so that its followers can campaign before the election
+     * timeout. False positives are safe. Ignored if leases are enabled.
      *
-     * @return whether that node was the leader and is given up; then {@link #nextDueNs()} has changed
+     * @return whether the node was the leader and a fast election was scheduled, which changes {@link #nextDueNs()}
      */
     public boolean onNodeStopped(int nodeId, long nowNs, RaftOutput out) {
         return gate.onNodeStopped(nodeId, nowNs, out);
     }
 
-    /** Returns whether the group rests here: nothing is due, and the leader's node being heard stands for the leader. */
+    /**
+     * Returns whether this replica is hibernating, with its timers stopped and failure detection left to node-level
+     * heartbeats.
+     */
     @HotPath
     public boolean isHibernating() {
         return state.isResting;
     }
 
-    /** Returns the role. */
+    /** Returns the current role. */
     public Role role() {
         return state.role;
     }
 
-    /** Returns why the role was last taken. */
+    /** Returns the reason for the last role transition. */
     public RoleReason roleReason() {
         return state.roleReason;
     }
@@ -413,22 +445,22 @@ public final class RaftGroup {
         return state.log.lastIndex();
     }
 
-    /** Returns the highest index known to be durable here. */
+    /** Returns the highest index known to be durable locally. */
     public long durableIndex() {
         return state.durableIndex;
     }
 
-    /** Returns the index of this leader's first entry; meaningful for a leader. */
+    /** Returns the index of the first entry of the current term. Valid only on the leader. */
     public long termStartIndex() {
         return state.termStartIndex;
     }
 
-    /** Returns the members. */
+    /** Returns the current membership, which may be uncommitted. */
     public Membership membership() {
         return state.membership();
     }
 
-    /** Returns the members as of the commit index, which no later leader takes back. */
+    /** Returns the membership as of the commit index, which cannot be rolled back. */
     public Membership committedMembership() {
         return state.history.at(state.commitIndex);
     }

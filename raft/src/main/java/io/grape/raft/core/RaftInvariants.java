@@ -1,35 +1,38 @@
 package io.grape.raft.core;
 
 /**
- * What must hold of one replica across any step, whatever the network does. Tests and the simulator call it after each.
+ * Checks the invariants that a single replica must preserve across any step. Tests and the simulator call it after
+ * every step.
  *
- * <p>Invariants between replicas (one leader a term, matching logs) need the whole cluster and live with its checker.
+ * <p>Cluster-wide invariants, such as Election Safety and Log Matching, are checked separately.
  */
 public final class RaftInvariants {
     private RaftInvariants() {}
 
     /**
-     * @param before view before a step
-     * @param after  view after it, in the same life of the process
-     * @throws IllegalStateException naming the rule that was broken
+     * Checks one step.
+     *
+     * @param before state before the step
+     * @param after state after the step, in the same incarnation
+     * @throws IllegalStateException if an invariant is violated
      */
     public static void check(ReplicaView before, ReplicaView after) {
-        require(after.term() >= before.term(), "term fell", before, after);
+        require(after.term() >= before.term(), "term decreased", before, after);
         boolean sameTerm = after.term() == before.term();
         require(
                 !sameTerm || before.votedFor() == RaftGroup.NO_NODE || after.votedFor() == before.votedFor(),
                 "vote changed within a term",
                 before,
                 after);
-        require(after.commitIndex() >= before.commitIndex(), "commit index fell", before, after);
-        require(after.commitIndex() <= after.lastIndex(), "commit index beyond the log", before, after);
-        require(after.durableIndex() <= after.lastIndex(), "durable index beyond the log", before, after);
+        require(after.commitIndex() >= before.commitIndex(), "commit index decreased", before, after);
+        require(after.commitIndex() <= after.lastIndex(), "commit index exceeds last index", before, after);
+        require(after.durableIndex() <= after.lastIndex(), "durable index exceeds last index", before, after);
         require(after.lastIndex() >= before.commitIndex(), "committed entries removed", before, after);
         boolean led = sameTerm && before.role() == Role.LEADER && after.role() == Role.LEADER;
         require(!led || after.lastIndex() >= before.lastIndex(), "leader removed entries", before, after);
         require(
                 after.role() != Role.LEADER || after.leaderNodeId() == after.nodeId(),
-                "leader does not know itself",
+                "leader's leaderNodeId is not its own node id",
                 before,
                 after);
         require(

@@ -1,14 +1,14 @@
 package io.grape.raft.core;
 
 /**
- * The bounds of a group.
+ * Size and flow control limits of a Raft group.
  *
- * @param maxEntriesPerAppend  entries in one AppendEntries, 1..65534
- * @param maxBytesPerAppend    payload bytes in one AppendEntries and in one entry, at most 256 KiB
- * @param maxInflightAppends   appends with entries that a peer may leave unanswered
- * @param maxInflightBytes     payload bytes that a peer may leave unanswered
- * @param maxUncommittedBytes  bytes of proposals that a leader accepts ahead of their commit
- * @param maxPendingReads      linearizable reads that wait for confirmation
+ * @param maxEntriesPerAppend maximum entries per AppendEntries request, 1..65534
+ * @param maxBytesPerAppend maximum payload bytes per AppendEntries request and per entry, at most 256 KiB
+ * @param maxInflightAppends maximum unacknowledged non-empty appends per peer
+ * @param maxInflightBytes maximum unacknowledged payload bytes per peer
+ * @param maxUncommittedBytes maximum bytes of uncommitted proposals on the leader
+ * @param maxPendingReads maximum linearizable reads awaiting confirmation
  */
 public record RaftLimits(
         int maxEntriesPerAppend,
@@ -17,13 +17,16 @@ public record RaftLimits(
         long maxInflightBytes,
         long maxUncommittedBytes,
         int maxPendingReads) {
-    /** The longest payload that the wire and the journal agree on. */
+    /** The largest payload supported by both the wire protocol and the journal. */
     public static final int MAX_BYTES_PER_APPEND = 256 * 1024;
 
-    /** 1024 entries or 256 KiB an append, 64 appends or 4 MiB in flight, 64 MiB uncommitted, 4096 reads. */
+    /**
+     * Default limits: 1024 entries or 256 KiB per append, 64 appends or 4 MiB in flight, 64 MiB uncommitted and 4096
+     * pending reads.
+     */
     public static final RaftLimits DEFAULT = new RaftLimits(1024, MAX_BYTES_PER_APPEND, 64, 4L << 20, 64L << 20, 4096);
 
-    /** Refuses bounds that could never let anything through. */
+    /** Rejects limits that are out of range or would prevent progress. */
     public RaftLimits {
         require(maxEntriesPerAppend >= 1 && maxEntriesPerAppend <= 65_534, "maxEntriesPerAppend must be 1..65534");
         require(
@@ -35,7 +38,7 @@ public record RaftLimits(
         require(maxPendingReads >= 1, "maxPendingReads must be at least 1");
     }
 
-    /** Returns the same with another bound on what is accepted ahead of its commit. */
+    /** Returns a copy with the given limit on uncommitted bytes. */
     public RaftLimits withMaxUncommittedBytes(long bytes) {
         return new RaftLimits(
                 maxEntriesPerAppend, maxBytesPerAppend, maxInflightAppends, maxInflightBytes, bytes, maxPendingReads);

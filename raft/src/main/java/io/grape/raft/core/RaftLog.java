@@ -5,45 +5,47 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One group's log and hard state, as the core sees them.
+ * Storage for one group's log and hard state. Indices start at 1.
  *
- * <p>What the core writes is only <em>staged</em>: it can be read back at once, but it is durable no sooner than the owner
- * of the log says so through {@link RaftGroup#onDurable}. Thread: the group's pipeline. Indices begin at 1.
+ * <p>Writes are <em>staged</em>: they are readable immediately, but are not considered durable until the pipeline
+ * calls {@link RaftGroup#onDurable}.
+ *
+ * <p>Called only on the group's pipeline thread.
  */
 public interface RaftLog {
-    /** No such index. */
+    /** Index value that denotes no entry. */
     long NULL_INDEX = 0;
 
-    /** The log does not hold the entry that was asked about. */
+    /** Term returned for an index that is not in the log. */
     long NULL_TERM = -1;
 
-    /** Returns the lowest index held, or {@code lastIndex() + 1} when no entry is held. */
+    /** Returns the index of the first entry, or {@code lastIndex() + 1} if the log is empty. */
     long firstIndex();
 
-    /** Returns the highest index held or covered by a snapshot; 0 for a new log. */
+    /** Returns the highest index in the log or covered by a snapshot; 0 for a new log. */
     long lastIndex();
 
     /**
-     * Returns the term of an entry; 0 at index 0; the snapshot's term at {@code firstIndex() - 1}; {@link #NULL_TERM}
-     * outside of that.
+     * Returns the term of an entry. Returns 0 for index 0, the snapshot's term for {@code firstIndex() - 1}, and
+     * {@link #NULL_TERM} for any other index outside the log.
      */
     long termAt(long index);
 
-    /** Returns the SBE value of the entry's {@code EntryType}. The entry must be held. */
+    /** Returns the SBE value of the entry's {@code EntryType}. The entry must be in the log. */
     short entryTypeAt(long index);
 
-    /** Returns the bytes of the entry's payload. The entry must be held. */
+    /** Returns the entry's payload length in bytes. The entry must be in the log. */
     int payloadLengthAt(long index);
 
     /**
-     * Copies the payload of a held entry.
+     * Copies an entry's payload. The entry must be in the log.
      *
-     * @return bytes copied
+     * @return number of bytes copied
      */
     int copyPayload(long index, MutableDirectBuffer target, int targetOffset);
 
     /**
-     * Stages an entry. {@code index} must be {@code lastIndex() + 1} and the term must not fall.
+     * Stages an entry. {@code index} must be {@code lastIndex() + 1} and the term must not decrease.
      *
      * @param entryType SBE value of {@code EntryType}
      */
@@ -53,34 +55,34 @@ public interface RaftLog {
     void truncateFrom(long index);
 
     /**
-     * Stages that the log begins after {@code index}, whose state is in a snapshot. If the log holds that very entry, what
-     * follows it stays; otherwise the snapshot replaces the whole log (paper, section 7). An index that is compacted
-     * already changes nothing.
+     * Stages the removal of all entries up to and including {@code index}, which a snapshot covers. Later entries are
+     * kept if the log contains an entry with this index and term; otherwise the entire log is discarded (Raft paper,
+     * section 7). Does nothing if the index is already compacted.
      */
     void compactTo(long index, long term);
 
     /**
-     * Stages what is known of a node's lives, and notes it in {@link #lives}. Rare: once a start of a node.
+     * Stages a node's identity record and updates {@link #lives}. Called about once per node restart.
      *
-     * @param state a constant of {@link LifeTable}
+     * @param state a state constant of {@link LifeTable}
      */
     void life(int nodeId, long diskId, long incarnation, int state);
 
-    /** Returns what is known of the nodes' lives, as last staged; the caller only reads it. */
+    /** Returns the identity records, including staged changes. The caller must not modify the table. */
     LifeTable lives();
 
-    /** Returns whether every life that was staged is durable. */
+    /** Returns whether all staged identity records are durable. */
     boolean livesAreDurable();
 
-    /** Returns whether entries that this replica may have acknowledged were lost to damage and are not all back yet. */
+    /** Returns whether possibly acknowledged entries were lost to corruption and have not all been replicated again. */
     boolean isUnderRepair();
 
-    /** Returns the highest index that may have been acknowledged before the damage; meaningful under repair. */
+    /** Returns the highest index that may have been acknowledged before the corruption. Valid only during repair. */
     long repairThrough();
 
-    /** Stages that the repair is over; the commit index staged last must have reached {@link #repairThrough}. */
+    /** Stages the completion of the repair. The last staged commit index must be at least {@link #repairThrough}. */
     void repaired();
 
-    /** Stages the hard state: current term, vote in it ({@code -1} for none) and commit index. */
+    /** Stages the hard state: current term, vote ({@code -1} for none) and commit index. */
     void hardState(long term, int votedFor, long commitIndex);
 }

@@ -5,9 +5,11 @@ import io.grape.raft.core.liveness.BeatList;
 import java.util.function.IntToLongFunction;
 
 /**
- * What the core wants done, collected over one batch. The lists' names are the durability rule.
+ * The messages, read results and events produced during one batch, similar to {@code Ready} in etcd/raft. Messages
+ * are split by whether they must wait for the log to be synced.
  *
- * <p>Owned and cleared by the pipeline's thread; several groups may share one, because every message names its group.
+ * <p>Owned and cleared by the pipeline thread. Several groups can share an instance, because every message carries
+ * its group id.
  */
 public final class RaftOutput {
     private static final int SEND_NOW_BYTES = 1 << 20;
@@ -28,7 +30,7 @@ public final class RaftOutput {
     private int lifeNoticeGroupId;
     private int lifeNoticeNodeId = RaftGroup.NO_NODE;
 
-    /** Creates an empty output, in which every heartbeat is a message of its own. */
+    /** Creates an empty output without heartbeat coalescing. */
     public RaftOutput() {
         this(false, _ -> 0);
     }
@@ -36,30 +38,31 @@ public final class RaftOutput {
     /**
      * Creates an empty output.
      *
-     * @param takesHeartbeats whether the owner sends {@link #heartbeats()} in frames; if not they are appends without entries
-     * @param backlogBytes    by node, what the owner has been given for it and could not send yet
+     * @param takesHeartbeats whether the caller coalesces {@link #heartbeats()}; if false, heartbeats are sent as
+     *     empty appends
+     * @param backlogBytes maps a node id to the number of unsent bytes queued for that node
      */
     public RaftOutput(boolean takesHeartbeats, IntToLongFunction backlogBytes) {
         this.backlogs = new PeerBacklogs(backlogBytes);
         this.takesHeartbeats = takesHeartbeats;
     }
 
-    /** Returns messages that claim nothing about this node's disk. */
+    /** Returns the messages that can be sent without waiting for fsync. */
     public MessageList sendNow() {
         return sendNow;
     }
 
-    /** Returns messages that may leave only when all that is staged in the log at the end of this batch is durable. */
+    /** Returns the messages that must not be sent until all log writes staged by the end of this batch are durable. */
     public MessageList sendOnceDurable() {
         return sendOnceDurable;
     }
 
-    /** Returns heartbeats that are due to peers that understand frames. They claim nothing about this node's disk. */
+    /** Returns the heartbeats to coalesce. They can be sent without waiting for fsync. */
     public BeatList heartbeats() {
         return heartbeats;
     }
 
-    /** Returns answers to heartbeats that came in frames. They claim nothing about this node's disk. */
+    /** Returns the responses to coalesced heartbeats. They can be sent without waiting for fsync. */
     public BeatList answers() {
         return answers;
     }
@@ -69,37 +72,37 @@ public final class RaftOutput {
         return reads;
     }
 
-    /** Returns whether some group's leader, as this node knows it, changed. */
+    /** Returns whether the known leader of any group changed. */
     public boolean leaderChanged() {
         return leaderChanged;
     }
 
-    /** Returns whether some group's role on this node changed. */
+    /** Returns whether the local role in any group changed. */
     public boolean roleChanged() {
         return roleChanged;
     }
 
-    /** Returns whether some group's state was replaced by a snapshot: apply goes on after its index. */
+    /** Returns whether any group installed a snapshot. That group resumes applying entries after the snapshot index. */
     public boolean snapshotInstalled() {
         return snapshotInstalled;
     }
 
-    /** Returns what an operator should read about the lives of nodes; the first of a batch. */
+    /** Returns the first identity event of the batch, for logging. */
     public LifeNotice lifeNotice() {
         return lifeNotice;
     }
 
-    /** Returns the group that {@link #lifeNotice} is about. */
+    /** Returns the group id of the {@link #lifeNotice}. */
     public int lifeNoticeGroupId() {
         return lifeNoticeGroupId;
     }
 
-    /** Returns the node that {@link #lifeNotice} is about. */
+    /** Returns the node id of the {@link #lifeNotice}. */
     public int lifeNoticeNodeId() {
         return lifeNoticeNodeId;
     }
 
-    /** Empties everything; the owner does so once it has carried out a batch. */
+    /** Resets the output. Called after each batch has been processed. */
     public void clear() {
         sendNow.clear();
         sendOnceDurable.clear();
@@ -113,34 +116,33 @@ public final class RaftOutput {
         lifeNotice = LifeNotice.NONE;
     }
 
-    /** Whether an append of so many payload bytes may still be added; what does not fit follows in the next batch. */
+    /** Returns whether an append with this payload size fits in the current batch. */
     boolean hasRoomFor(int bytes) {
         return sendNow.count() == 0 || sendNow.bytes() + bytes <= MAX_SEND_NOW_BYTES;
     }
 
-    /** Returns what says whether a peer's stream has room for an append. */
     @HotPath
     PeerBacklogs backlogs() {
         return backlogs;
     }
 
-    /** Whether the owner sends heartbeats in frames. */
     @HotPath
     boolean takesHeartbeats() {
         return takesHeartbeats;
     }
 
-    /** Notes that a group follows another leader, or none. */
     void leaderHasChanged() {
         leaderChanged = true;
     }
 
-    /** Notes that a group's state was replaced by a snapshot. */
     void snapshotHasBeenInstalled() {
         snapshotInstalled = true;
     }
 
-    /** Notes something for the operator; returns false if the batch has a notice already, and it must be given again. */
+    /**
+     * Records an identity event. Returns false if the batch already has one, in which case the caller must offer it
+     * again later.
+     */
     boolean notice(LifeNotice notice, int groupId, int nodeId) {
         if (lifeNotice != LifeNotice.NONE) {
             return false;
@@ -151,7 +153,6 @@ public final class RaftOutput {
         return true;
     }
 
-    /** Notes that a group has another role on this node. */
     void roleHasChanged() {
         roleChanged = true;
     }

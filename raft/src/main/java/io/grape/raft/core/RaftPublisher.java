@@ -19,7 +19,10 @@ import io.grape.raft.core.progress.Progress;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
-/** Encodes this replica's messages into the lists of a {@link RaftOutput}. Knows the wire, decides nothing. */
+/**
+ * Encodes this replica's outgoing messages into the lists of a {@link RaftOutput}. Contains no protocol logic. Not
+ * thread-safe.
+ */
 final class RaftPublisher {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int APPEND_FIXED = HEADER
@@ -73,7 +76,7 @@ final class RaftPublisher {
     }
 
     /**
-     * Encodes {@code count} entries from {@code prevLogIndex + 1}, copying the payloads straight out of the log.
+     * Encodes {@code count} entries starting at {@code prevLogIndex + 1}, copying the payloads directly from the log.
      *
      * @param payloadBytes sum of the entries' payload lengths
      */
@@ -181,7 +184,7 @@ final class RaftPublisher {
         commit(list, offset, nodeId, HEADER + TimeoutNowEncoder.BLOCK_LENGTH);
     }
 
-    /** Encodes the chunk of the newest snapshot that the peer needs next, copying it straight out of the store. */
+    /** Encodes the peer's next chunk of the latest snapshot, copying it directly from the snapshot store. */
     void chunk(MessageList list, Progress peer, DirectBuffer configuration, int maxChunk, long nowNs) {
         int offset = list.begin(HEADER
                 + InstallSnapshotEncoder.BLOCK_LENGTH

@@ -4,91 +4,99 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.Membership;
 
 /**
- * The safety rules, one method each, so that a test can break one and see that the checks notice.
+ * The protocol's safety rules, one per method, so that mutation tests can override a rule and verify that the
+ * violation is detected.
  *
- * <p>Stateless. Production uses {@link #PAPER} and nothing else; the class is open inside this package only.
+ * <p>Stateless. Production code always uses {@link #PAPER}. "Paper" and "thesis" refer to the Raft publications cited
+ * in the package documentation.
  */
 class RaftRules {
-    /** The rules as published. */
+    /** The unmodified rules. */
     static final RaftRules PAPER = new RaftRules();
 
     RaftRules() {}
 
-    /** A vote is answered only once (term, vote) is durable. Paper, figure 2, "persistent state". */
+    /** A granted vote is sent only after the term and vote are durable. Paper, figure 2, "persistent state". */
     @HotPath
     MessageList voteReplies(RaftOutput out) {
         return out.sendOnceDurable();
     }
 
-    /** A candidate asks for votes only once its own vote is durable. Paper, figure 2. */
+    /** A candidate requests votes only after its own vote is durable. Paper, figure 2. */
     @HotPath
     MessageList voteRequests(RaftOutput out) {
         return out.sendOnceDurable();
     }
 
-    /** A follower acknowledges what is durable. Paper, figure 2: "updated on stable storage before responding". */
+    /** A follower acknowledges only durable entries. Paper, figure 2: "updated on stable storage before responding". */
     @HotPath
     MessageList appendReplies(RaftOutput out) {
         return out.sendOnceDurable();
     }
 
-    /** What the leader may count of its own log: the durable part. Thesis, section 10.2.1. */
+    /** The leader counts only its durable entries towards a quorum. Thesis, section 10.2.1. */
     @HotPath
     long ownMatch(long durableIndex, long lastIndex) {
         return durableIndex;
     }
 
-    /** Only entries of the current term are committed by counting. Paper, section 5.4.2. */
+    /** Only entries of the current term are committed by counting replicas. Paper, section 5.4.2. */
     @HotPath
     boolean mayCommitByCounting(long entryTerm, long currentTerm) {
         return entryTerm == currentTerm;
     }
 
-    /** One vote a term. Paper, section 5.2. */
+    /** A replica votes for at most one candidate per term. Paper, section 5.2. */
     boolean mayVote(int votedFor, int candidate) {
         return votedFor == RaftGroup.NO_NODE || votedFor == candidate;
     }
 
-    /** The candidate's log is at least as new as ours. Paper, section 5.4.1. */
+    /** The candidate's log must be at least as up-to-date as the voter's. Paper, section 5.4.1. */
     boolean isUpToDate(long candidateLastTerm, long candidateLastIndex, long lastTerm, long lastIndex) {
         return candidateLastTerm > lastTerm || (candidateLastTerm == lastTerm && candidateLastIndex >= lastIndex);
     }
 
-    /** min(leaderCommit, index of last new entry), never back. Paper, figure 2, AppendEntries rule 5. */
+    /**
+     * A follower advances its commit index to min(leaderCommit, index of last new entry). Paper, figure 2,
+     * AppendEntries rule 5.
+     */
     @HotPath
     long followerCommit(long commitIndex, long leaderCommit, long lastNewIndex, long lastIndex) {
         return Math.max(commitIndex, Math.min(leaderCommit, lastNewIndex));
     }
 
-    /** What an accepted append proves: the previous entry and those that came with it, not the end of the log. */
+    /** An accepted append proves a match only up to its last entry, even if the follower's log is longer. */
     @HotPath
     long matchIndex(long prevLogIndex, int entryCount, long lastIndex) {
         return prevLogIndex + entryCount;
     }
 
-    /** A heartbeat commits an entry only if the leader's has the same term: then it is the same entry. Paper, section 5.3. */
+    /** A heartbeat commits an entry only if its term matches the leader's entry (Log Matching). Paper, section 5.3. */
     @HotPath
     boolean heartbeatCommits(long heldTerm, long leaderEntryTerm) {
         return heldTerm == leaderEntryTerm;
     }
 
-    /** An answer out of a frame counts in the term that it was given in: request ids begin anew with each term. */
+    /** A heartbeat response is valid only in its own term, because request ids restart in each term. */
     @HotPath
     boolean heartbeatAnswerCounts(long replyTerm, long currentTerm) {
         return replyTerm == currentTerm;
     }
 
-    /** Who rests relies on a node; when that is lost the rest is over. */
+    /** A hibernating replica wakes when a node that it depends on is lost. */
     boolean heedsLostNode() {
         return true;
     }
 
-    /** Anybody can say that a port is closed, a firewall too. A lease rests on the promise not to vote, which only time ends. */
+    /**
+     * Leases disable fast elections. A closed port does not prove that the leader stopped (a firewall can cause it),
+     * and a lease requires followers to withhold votes for the full timeout.
+     */
     boolean heedsStoppedLeader(boolean leasesAreUsed) {
         return !leasesAreUsed;
     }
 
-    /** A held entry is removed only if it truly conflicts. Paper, figure 2, AppendEntries rule 3. */
+    /** An existing entry is deleted only if it conflicts with a new one. Paper, figure 2, AppendEntries rule 3. */
     @HotPath
     boolean conflicts(long heldTerm, long entryTerm) {
         return heldTerm != entryTerm;
@@ -99,33 +107,36 @@ class RaftRules {
         return leaderAlive && !leadershipTransfer;
     }
 
-    /** A leader begins its term with an entry of its own. Paper, section 8. */
+    /** A leader appends a no-op entry at the start of its term. Paper, section 8. */
     boolean beginsTermWithNoOp() {
         return true;
     }
 
-    /** A leader that took office reads only after its first commit. Paper, section 8. */
+    /** A new leader serves reads only after committing an entry in its term. Paper, section 8. */
     boolean mayRead(long commitIndex, long termStartIndex) {
         return commitIndex >= termStartIndex;
     }
 
-    /** An acknowledgement of a replaced entry proves nothing about the one in its place. */
+    /** A durability notification for an overwritten entry does not apply to its replacement. */
     boolean durableAckStands(long heldTerm, long ackTerm) {
         return heldTerm == ackTerm;
     }
 
-    /** Answers count in the term that they were given in, and no other. Paper, section 5.1. */
+    /** A response is valid only in the term in which it was sent. Paper, section 5.1. */
     @HotPath
     boolean answerCounts(long replyTerm, long currentTerm) {
         return replyTerm == currentTerm;
     }
 
-    /** Who has no vote, and had none when the last commit was made, does not campaign. Thesis, section 4.2. */
+    /** A replica campaigns only if it is a voter in the current or the committed configuration. Thesis, section 4.2. */
     boolean maySeekElection(boolean isVoter) {
         return isVoter;
     }
 
-    /** One change at a time, and none before an entry of this term is committed (Ongaro 2015, raft-dev). */
+    /**
+     * Membership changes run one at a time, and only after an entry of the current term is committed (Ongaro 2015,
+     * raft-dev).
+     */
     boolean mayChangeMembership(boolean changePending, boolean committedInTerm) {
         return !changePending && committedInTerm;
     }
@@ -135,84 +146,101 @@ class RaftRules {
         return current.towards(target);
     }
 
-    /** A leader that the committed configuration does not hold as a voter steps down. Paper, section 6. */
+    /** A leader steps down if it is not a voter in the committed configuration. Paper, section 6. */
     boolean mustStepDown(boolean isVoter) {
         return !isVoter;
     }
 
-    /** A lease counts from when the answered request was sent, not from when the answer came. Thesis, section 6.4.1. */
+    /** A lease starts when the acknowledged request was sent, not when its response arrived. Thesis, section 6.4.1. */
     boolean leaseHolds(long nowNs, long quorumSentNs, long leaseNs) {
-        // Who has not answered yet did so before all time, and the distance to that would overflow.
+        // quorumSentNs is Long.MIN_VALUE until a quorum responds, so nowNs - quorumSentNs would overflow.
         return quorumSentNs > nowNs - leaseNs;
     }
 
-    /** A lease rests on followers that wait at least as long as the leader assumes. Thesis, section 6.4.1. */
+    /**
+     * A follower counts towards a lease only if it withholds votes for at least the leader's election timeout.
+     * Thesis, section 6.4.1.
+     */
     boolean backsLease(long promiseNs, long electionTimeoutNs) {
         return promiseNs >= electionTimeoutNs;
     }
 
-    /** A leader that has asked another one to take over cannot know when that one begins. */
+    /** A leadership transfer revokes the lease, because the target may be elected at any time. */
     boolean leaseSurvivesTransfer() {
         return false;
     }
 
-    /** A snapshot that brings nothing new must not overwrite what is there. Paper, figure 13, rule 6. */
+    /** A snapshot is installed only if it is ahead of the commit index. Paper, figure 13, rule 6. */
     boolean mayInstall(long snapshotIndex, long commitIndex) {
         return snapshotIndex > commitIndex;
     }
 
-    /** What an earlier life of a peer sent proves nothing about this one. */
+    /** Messages from an earlier incarnation of a peer are rejected. */
     boolean isOfEarlierLife(boolean admitted) {
         return !admitted;
     }
 
-    /** A member is one disk; another one of the same name is a wiped or replaced node. */
+    /** A member has exactly one storage id. A different one means that the node was wiped or replaced. */
     @HotPath
     boolean isOtherDisk(boolean differs) {
         return differs;
     }
 
-    /** A life is heard once it is remembered durably; or an older copy could be believed after a crash of ours. */
+    /**
+     * An incarnation is accepted only after it is recorded durably. Otherwise an older copy could be accepted after a
+     * local crash.
+     */
     boolean mayHear(boolean rememberedDurably) {
         return rememberedDurably;
     }
 
-    /** A disk that nobody knows to be the member neither votes nor stands: it may have forgotten a vote. */
+    /**
+     * A replica whose storage has not joined the group neither votes nor campaigns, because it may have lost an
+     * earlier vote.
+     */
     boolean mayTakePart(boolean joined) {
         return joined;
     }
 
-    /** Who lost records may have forgotten a vote, and entries that it acknowledged. FAST'18, protocol-aware recovery. */
+    /**
+     * A replica under repair neither votes nor campaigns, because it may have lost a vote or acknowledged entries.
+     * See protocol-aware recovery (FAST '18).
+     */
     boolean mayTakePartUnderRepair(boolean underRepair) {
         return !underRepair;
     }
 
-    /** The repair is over once all that may have been acknowledged is here again. */
+    /** A repair completes when all possibly acknowledged entries have been restored. */
     boolean isRepaired(long commitIndex, long repairThrough) {
         return commitIndex >= repairThrough;
     }
 
-    /** A cluster forms once every first member has been heard; see {@link Formation}. */
+    /** Bootstrap requires confirmation from every initial member; see {@link Formation}. */
     boolean hasFormed(int confirmed, int others) {
         return confirmed == others;
     }
 
-    /** A new life that lacks what an earlier one acknowledged is an old copy, or its disk lies. */
+    /** A restarted peer that lacks entries it acknowledged has been rolled back, or its disk does not honor fsync. */
     boolean hasLostAcknowledged(boolean conflictBelowAcknowledged) {
         return conflictBelowAcknowledged;
     }
 
-    /** Only a granted vote puts an election off; or one that cannot win would keep those that can from standing. */
+    /**
+     * A vote request resets the election timer only if it is granted. Otherwise a candidate that cannot win could
+     * delay viable candidates indefinitely.
+     */
     boolean putsElectionOff(boolean granted) {
         return granted;
     }
 
-    /** A pre-vote raises no term and stages nothing. Thesis, section 9.6. */
+    /** A pre-vote changes neither the term nor any persistent state. Thesis, section 9.6. */
     boolean preVoteRaisesTerm() {
         return false;
     }
 
-    /** A configuration is in force from its append, committed or not, on leader and followers alike. Thesis, section 4.1. */
+    /**
+     * A configuration takes effect on every replica when it is appended, before it is committed. Thesis, section 4.1.
+     */
     boolean isInForceOnceAppended() {
         return true;
     }
@@ -222,29 +250,29 @@ class RaftRules {
         return true;
     }
 
-    /** A conflict moves next back only if it answers a request sent since next last moved back. */
+    /** A rejection lowers the next index only if the request was sent after the last time it was lowered. */
     @HotPath
     boolean conflictCounts(boolean answersStandingRequest) {
         return answersStandingRequest;
     }
 
-    /** Snapshot and log change in one step. Paper, figure 13, rule 7. */
+    /** Installing a snapshot resets the log in the same step. Paper, figure 13, rule 7. */
     boolean resetsLogWithSnapshot() {
         return true;
     }
 
-    /** Entries after a snapshot that is being streamed are still needed. */
+    /** Entries after a snapshot that is being sent must be retained. */
     boolean mayCompact(long index, long streamedSnapshotIndex) {
         return index <= streamedSnapshotIndex;
     }
 
-    /** Groups share connections, so every message says whose it is. */
+    /** Groups share connections, so the group id of every message must be checked. */
     @HotPath
     boolean isOurGroup(int groupId, int ourGroupId) {
         return groupId == ourGroupId;
     }
 
-    /** What a leader takes ahead of its commit is bounded. */
+    /** The total size of the leader's uncommitted entries is bounded. */
     @HotPath
     boolean exceedsUncommitted(long uncommittedBytes, long cost, long maxUncommittedBytes) {
         return uncommittedBytes > 0 && uncommittedBytes + cost > maxUncommittedBytes;

@@ -15,10 +15,11 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The state of one replica, shared by {@link RaftGroup} and the handlers. Paper, figure 2, "State".
+ * The mutable state of one replica, shared by {@link RaftGroup} and the message handlers (Raft paper, figure 2,
+ * "State").
  *
- * <p>Plain fields, one thread. Only {@link RaftGroup} changes role, term and vote together; handlers that grant a vote or
- * move the commit index say so in their documentation.
+ * <p>Only {@link TermGate} performs role transitions. Handlers may grant a vote or advance the commit index. Confined
+ * to the group's pipeline thread.
  */
 final class RaftState {
     private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
@@ -45,28 +46,28 @@ final class RaftState {
     long commitIndex;
     long durableIndex;
 
-    /** Index of the no-op with which this leader began its term. */
+    /** Index of the no-op entry that this leader appended at the start of its term. */
     long termStartIndex;
 
-    /** Whether no vote but this leader's own was needed. */
+    /** Whether this leader was the only voter when it was elected. */
     boolean electedAlone;
 
     long electionDeadlineNs;
     long lastLeaderContactNs;
     long uncommittedBytes;
 
-    /** Whom this leader hands its office to, until the deadline. */
+    /** Target of the leadership transfer in progress, or {@link RaftGroup#NO_NODE}. */
     int transferTarget = RaftGroup.NO_NODE;
 
     long transferDeadlineNs;
 
-    /** Whether this term's leader gave up its lease for good, because another may stand at any time. */
+    /** Whether the lease is revoked for the rest of the term, because a transfer target may campaign at any time. */
     boolean leaseGivenUp;
 
-    /** Whether the replica rests: no heartbeats as a leader, no election timer as a follower. */
+    /** Whether heartbeats (on a leader) or the election timer (on a follower) are suspended. */
     boolean isResting;
 
-    /** Until then a voter that has restarted keeps the promises that it may have made before. */
+    /** Time until which a restarted voter withholds votes, to honor any lease that it granted before the restart. */
     long promisedUntilNs = Long.MIN_VALUE;
 
     private long stagedCommitIndex;
@@ -94,7 +95,7 @@ final class RaftState {
         this.term = Math.max(recovered.term(), snapshots.term());
         this.votedFor = term == recovered.term() ? recovered.votedFor() : RaftGroup.NO_NODE;
         if (log.termAt(snapshots.index()) != snapshots.term() && snapshots.index() >= log.firstIndex()) {
-            // The process died between the snapshot and the batch that resets the log.
+            // The process crashed after installing the snapshot but before the log reset was durable.
             log.compactTo(snapshots.index(), snapshots.term());
         }
         this.history = recoverMembership();
@@ -117,8 +118,7 @@ final class RaftState {
 
     private static void require(boolean holds, String name, long value, RaftLog log) {
         if (!holds) {
-            throw new IllegalArgumentException(name + "=" + value + " contradicts the log: firstIndex="
-                    + log.firstIndex() + " lastIndex=" + log.lastIndex() + " lastTerm=" + log.termAt(log.lastIndex()));
+            throw new IllegalArgumentException(name + "=" + value + " is inconsistent with the log: firstIndex=" + log.firstIndex() + " lastIndex=" + log.lastIndex() + " lastTerm=" + log.termAt(log.lastIndex()));
         }
     }
 
@@ -126,7 +126,9 @@ final class RaftState {
         return peers.membership();
     }
 
-    /** The newest configuration of the log; before it that of the snapshot, or the first voters. */
+    /**
+     * Rebuilds the configuration history from the log, starting with the snapshot's membership or the initial voters.
+     */
     private MembershipHistory recoverMembership() {
         boolean hasSnapshot = snapshots.index() > RaftLog.NULL_INDEX;
         MembershipHistory found = new MembershipHistory(
@@ -137,7 +139,7 @@ final class RaftState {
                 log.copyPayload(index, payload, 0);
                 Membership membership = ConfigurationCodec.decode(payload, 0, payload.capacity());
                 if (membership == null) {
-                    throw new IllegalArgumentException("entry " + index + " holds no readable configuration");
+                    throw new IllegalArgumentException("cannot decode the configuration entry at index " + index);
                 }
                 found.appended(index, membership);
             }
@@ -145,7 +147,7 @@ final class RaftState {
         return found;
     }
 
-    /** A configuration is in force from the moment it is appended, here and on every follower. Thesis, section 4.1. */
+    /** Applies a configuration as soon as it is appended, on both leaders and followers (Raft thesis, section 4.1). */
     void configurationAppended(long index, Membership membership, long nowNs) {
         history.appended(index, membership);
         if (rules.isInForceOnceAppended()) {
@@ -153,14 +155,14 @@ final class RaftState {
         }
     }
 
-    /** Stages an entry. A configuration takes effect by {@link #configurationAppended}. */
+    /** Stages an entry. For a configuration entry, the caller must also call {@link #configurationAppended}. */
     @HotPath
     void append(long index, long entryTerm, short entryType, DirectBuffer payload, int offset, int length) {
         log.append(index, entryTerm, entryType, payload, offset, length);
         trace.appended(index, entryTerm, entryType, payload, offset, length);
     }
 
-    /** Cuts the log, and with it what was built on the entries that go. */
+    /** Truncates the log and rolls back the durable index and membership accordingly. */
     void truncateFrom(long index, long nowNs) {
         log.truncateFrom(index);
         durableIndex = Math.min(durableIndex, index - 1);
@@ -181,14 +183,15 @@ final class RaftState {
         }
     }
 
-    /** Whether a configuration of this log is not committed yet, or is one that must be left again. */
+    /** Returns whether the current configuration is uncommitted or joint. */
     boolean isChangePending() {
         return history.currentIndex() > commitIndex || history.current().isJoint();
     }
 
     /**
-     * Who votes may stand. So may who lost its vote by a change that is not committed here: it may be the only one that
-     * holds the change, and then nobody else can be elected. It does not count itself. Thesis, section 4.2.2.
+     * Returns whether this replica may campaign. A voter whose removal is not yet committed may still campaign,
+     * without counting its own vote: it may have the only copy of that entry and so be the only electable replica
+     * (Raft thesis, section 4.2.2).
      */
     boolean maySeekElection() {
         int self = config.nodeId();
@@ -197,13 +200,16 @@ final class RaftState {
                         membership().isVoter(self) || history.at(commitIndex).isVoter(self));
     }
 
-    /** Whether this replica knows that it may hold less than it once acknowledged. */
+    /**
+     * Returns whether this replica may have lost acknowledged entries, through its sync policy or detected
+     * corruption.
+     */
     @HotPath
     boolean knowsOfLoss() {
         return config.life().mayForget() || log.isUnderRepair();
     }
 
-    /** Ends a repair as soon as everything that may have been acknowledged is here again. */
+    /** Completes the repair if all possibly acknowledged entries have been restored. */
     void endRepairIfDone() {
         if (log.isUnderRepair() && rules.isRepaired(commitIndex, log.repairThrough())) {
             stageHardState();
@@ -211,7 +217,7 @@ final class RaftState {
         }
     }
 
-    /** Whether no other node can have been elected yet. Thesis, section 6.4.1. */
+    /** Returns whether the leader lease is valid (Raft thesis, section 6.4.1). */
     boolean holdsLease(long nowNs) {
         return role == Role.LEADER
                 && config.timing().leasePercent() > 0
@@ -224,8 +230,8 @@ final class RaftState {
     }
 
     /**
-     * Whether this leader was elected by its own vote alone and that vote is not known to be durable. A crash would let it
-     * lead the same term again with other entries, so until then it takes none and sends none.
+     * Returns whether this leader was elected as the only voter and its vote may not be durable yet. After a crash it
+     * could lead the same term with different entries, so it must not accept or replicate entries yet.
      */
     @HotPath
     boolean waitsForOwnVote() {
@@ -236,9 +242,9 @@ final class RaftState {
         return log.termAt(log.lastIndex());
     }
 
-    /** Whether a leader has been heard within the shortest election timeout, or is this node. */
+    /** Returns whether this replica is the leader or has had contact with one within the minimum election timeout. */
     boolean leaderIsAlive(long nowNs) {
-        // Who rests relies on the leader's node being heard, and is woken when it is not.
+        // A hibernating follower would have been woken if the leader's node had failed.
         if (role == Role.LEADER || nowNs < promisedUntilNs || isResting) {
             return true;
         }
@@ -247,8 +253,8 @@ final class RaftState {
     }
 
     /**
-     * Puts the election off by a new random timeout. Paper, section 5.2. Who would keep clients waiting stands after the others: there may be
-     * one that would not.
+     * Restarts the election timer with a new random timeout (Raft paper, section 5.2). A replica with apply lag waits
+     * longer, so that an up-to-date replica is likely to win.
      */
     void resetElectionTimer(long nowNs) {
         if (haste.isOn()) {
@@ -260,12 +266,12 @@ final class RaftState {
         electionDeadlineNs = nowNs + timeoutNs + delayNs + Long.remainderUnsigned(nextRandom(), timeoutNs);
     }
 
-    /** Has the election come at once, but for those that are better suited. */
+    /** Schedules an immediate election, with a short delay if this replica has low priority or apply lag. */
     void beginHaste(long nowNs) {
         electionDeadlineNs = nowNs + haste.begin(pace.isBehind());
     }
 
-    /** Somebody leads or stands, and gets all the time that it would get otherwise. */
+    /** Restores the normal election timeout once there is a leader or candidate. */
     void endHaste(long nowNs) {
         if (haste.isOn()) {
             haste.end();
@@ -273,7 +279,10 @@ final class RaftState {
         }
     }
 
-    /** Takes office: a no-op begins the term (section 8), and nothing is assumed of any peer (figure 2). */
+    /**
+     * Initializes a new leader: resets the progress of all peers (Raft paper, figure 2) and appends a no-op entry
+     * (section 8).
+     */
     void takeOffice(long nowNs) {
         electedAlone = membership().incomingCount() == 1 && !membership().isJoint();
         for (int i = 0; i < peers.count(); i++) {
@@ -290,8 +299,8 @@ final class RaftState {
     }
 
     /**
-     * The process did not run for a while. What others said meanwhile is not read yet, and what nobody asked them they did not answer: only the
-     * time in which it ran counts as silence. Leases are not prolonged.
+     * Extends the failure detection timers by the length of a process pause, during which no messages were sent or
+     * read. Leases are not extended.
      */
     void paused(long pausedNs) {
         electionDeadlineNs += pausedNs;
@@ -302,8 +311,8 @@ final class RaftState {
     }
 
     /**
-     * The leader's node is gone, and with it the leaders of many groups: each group's followers stand at a random time of
-     * their own, and not before the others had the time to notice.
+     * Schedules an election after the leader's node has failed. A fixed delay lets the other followers detect the
+     * failure, and random jitter spreads out the elections of the many affected groups.
      */
     void spreadElection(long nowNs) {
         RaftTiming timing = config.timing();
@@ -319,8 +328,8 @@ final class RaftState {
     }
 
     /**
-     * Lets the commit index travel with entries that are written anyway. It is only a hint for the next start (paper,
-     * figure 2 calls it volatile), so it never causes a write of its own.
+     * Stages the commit index if this batch already writes entries. The commit index is volatile state (Raft paper,
+     * figure 2) and is persisted only as a recovery hint, so it never triggers a write by itself.
      */
     @HotPath
     void stageCommitIfBatchIsWritten() {
@@ -332,9 +341,10 @@ final class RaftState {
     }
 
     /**
-     * Commits what a quorum holds durably, if it is of this term. Paper, section 5.4.2.
+     * Commits the highest entry that is durable on a quorum, if it is from the current term (Raft paper, section
+     * 5.4.2).
      *
-     * @return whether the commit index rose
+     * @return whether the commit index advanced
      */
     @HotPath
     boolean advanceCommit() {
@@ -350,7 +360,10 @@ final class RaftState {
         return true;
     }
 
-    /** Hands out reads whose index is known and whose round a quorum has answered. Thesis, section 6.4. */
+    /**
+     * Completes the reads that have a read index and whose round a quorum has acknowledged (Raft thesis, section
+     * 6.4).
+     */
     @HotPath
     void confirmReads(RaftOutput out) {
         if (reads.count() == 0) {
@@ -363,7 +376,7 @@ final class RaftState {
         }
     }
 
-    /** Ends the reads of a leader that leads no longer. */
+    /** Fails all pending reads when the leader steps down. */
     void failReads(RaftOutput out) {
         while (reads.count() > 0) {
             out.reads().failed(reads.token());

@@ -1,22 +1,21 @@
 package io.grape.raft.core;
 
 /**
- * The clocks of a group, all in nanoseconds of the injected monotonic clock.
+ * Timeouts and intervals of a Raft group. Durations are in nanoseconds of the injected monotonic clock.
  *
- * @param electionTimeoutNs       a follower that hears no leader for this long, plus a random part of the same length,
- *                                stands for election; a leader that hears no quorum for this long steps down
- * @param heartbeatIntervalNs     an idle leader writes to each peer this often; at most half of the election timeout
- * @param minRetransmitTimeoutNs  an unanswered append is repeated no sooner than this
- * @param retransmitRoundTrips    and no sooner than this multiple of the measured round trip
- * @param leasePercent            a leader's lease as a share of the election timeout, counted from when the heartbeat left;
- *                                what is missing to 100 bounds the drift between two clocks. 0 for no leases, at most 90
- * @param hibernateAfterNs        a group in which nothing happened for this long rests, if the owner sends its heartbeats in
- *                                frames; 0 for never
- * @param electionPriority        0..100, a hint: below 100 this replica waits longer before it stands, by up to another
- *                                election timeout, so that others mostly lead. It never changes who may be elected
- * @param commitDelayNs           a follower to which nothing else is sent for this long is told of a commit by itself. Until then
- *                                the news waits for the next append, so that a steady flow of entries has one message and one
- *                                answer each; 0 for at once
+ * @param electionTimeoutNs a follower campaigns after one to two times this long without leader contact; a leader
+ *     steps down after this long without quorum contact
+ * @param heartbeatIntervalNs interval between an idle leader's heartbeats; at most half the election timeout
+ * @param minRetransmitTimeoutNs minimum delay before an unacknowledged append is retried
+ * @param retransmitRoundTrips retransmit timeout as a multiple of the measured round-trip time
+ * @param leasePercent lease duration as a percentage of the election timeout, measured from when the heartbeat was
+ *     sent; the remainder allows for clock drift. At most 90; 0 disables leases
+ * @param hibernateAfterNs idle time after which the group hibernates, if heartbeats are coalesced; 0 disables
+ *     hibernation
+ * @param electionPriority leadership preference, 0..100; lower values delay campaigning by up to one more election
+ *     timeout, but never affect eligibility
+ * @param commitDelayNs time since the last message to a follower for which a new commit index waits to be piggybacked
+ *     on an append; 0 sends it immediately
  */
 public record RaftTiming(
         long electionTimeoutNs,
@@ -27,19 +26,22 @@ public record RaftTiming(
         long hibernateAfterNs,
         int electionPriority,
         long commitDelayNs) {
-    /** The priority of a replica that nothing is said of. */
+    /** The maximum and default election priority. */
     public static final int HIGHEST_PRIORITY = 100;
 
-    /** The longest lease: the rest of the election timeout is for clocks that differ. */
+    /** The maximum lease duration. The rest of the election timeout is a margin for clock drift. */
     public static final int LONGEST_LEASE_PERCENT = 90;
 
     private static final int KNOCKS_A_HEARTBEAT = 5;
     private static final int SIGNS_OF_LIFE_A_TIMEOUT = 4;
 
-    /** One second, 100 ms, 20 ms, four round trips, no leases: chosen for a local network under a loaded scheduler. */
+    /**
+     * Defaults for a LAN with loaded hosts: 1 s election timeout, 100 ms heartbeats, retransmission after 20 ms or
+     * four round trips, and no leases.
+     */
     public static final RaftTiming DEFAULT = new RaftTiming(1_000_000_000L, 100_000_000L, 20_000_000L, 4);
 
-    /** Refuses timings under which no leader could stay. */
+    /** Rejects values that are out of range or would prevent stable leadership. */
     public RaftTiming {
         require(electionTimeoutNs > 0, "electionTimeoutNs must be positive");
         require(heartbeatIntervalNs > 0, "heartbeatIntervalNs must be positive");
@@ -54,7 +56,7 @@ public record RaftTiming(
         require(electionPriority >= 0 && electionPriority <= HIGHEST_PRIORITY, "electionPriority must be 0..100");
     }
 
-    /** Without hibernation. */
+    /** Creates a timing with hibernation disabled. */
     public RaftTiming(
             long electionTimeoutNs,
             long heartbeatIntervalNs,
@@ -72,13 +74,13 @@ public record RaftTiming(
                 0);
     }
 
-    /** Without leases. */
+    /** Creates a timing with leases and hibernation disabled. */
     public RaftTiming(
             long electionTimeoutNs, long heartbeatIntervalNs, long minRetransmitTimeoutNs, int retransmitRoundTrips) {
         this(electionTimeoutNs, heartbeatIntervalNs, minRetransmitTimeoutNs, retransmitRoundTrips, 0);
     }
 
-    /** Returns a copy under which idle groups rest. */
+    /** Returns a copy with the given idle time before hibernation. */
     public RaftTiming withHibernationAfter(long newHibernateAfterNs) {
         return new RaftTiming(
                 electionTimeoutNs,
@@ -91,7 +93,7 @@ public record RaftTiming(
                 commitDelayNs);
     }
 
-    /** Returns a copy with leases of another length. */
+    /** Returns a copy with the given lease percentage. */
     public RaftTiming withLease(int newLeasePercent) {
         return new RaftTiming(
                 electionTimeoutNs,
@@ -104,7 +106,7 @@ public record RaftTiming(
                 commitDelayNs);
     }
 
-    /** Returns a copy with another priority. */
+    /** Returns a copy with the given election priority. */
     public RaftTiming withElectionPriority(int newElectionPriority) {
         return new RaftTiming(
                 electionTimeoutNs,
@@ -117,7 +119,7 @@ public record RaftTiming(
                 commitDelayNs);
     }
 
-    /** Returns a copy under which the news of a commit waits for another message. */
+    /** Returns a copy with the given commit notification delay. */
     public RaftTiming withCommitDelay(long newCommitDelayNs) {
         return new RaftTiming(
                 electionTimeoutNs,
@@ -130,35 +132,38 @@ public record RaftTiming(
                 newCommitDelayNs);
     }
 
-    /** Returns what a replica of this priority waits longer before it stands, nanoseconds. */
+    /** Returns the extra election delay for this priority, in nanoseconds. */
     public long electionDelayNs() {
         return delayByPriorityNs(electionTimeoutNs);
     }
 
-    /** Returns the part of a delay that a replica of this priority waits: all of it at 0, none at 100. */
+    /** Scales a delay by the election priority, from the full delay at priority 0 to none at 100. */
     long delayByPriorityNs(long longestNs) {
         return longestNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
     }
 
-    /** Returns how often a node says that it lives for groups that rest: a quarter of the election timeout, within one and two heartbeats. Nanoseconds. */
+    /**
+     * Returns the interval between node-level heartbeats for hibernating groups, in nanoseconds: a quarter of the
+     * election timeout, clamped to between one and two heartbeat intervals.
+     */
     public long livenessIntervalNs() {
         return Math.clamp(electionTimeoutNs / SIGNS_OF_LIFE_A_TIMEOUT, heartbeatIntervalNs, 2 * heartbeatIntervalNs);
     }
 
-    /** Returns how often a leader's node is sent something while it is silent for longer than usual, nanoseconds. */
+    /** Returns the interval between probes of a leader's node whose heartbeat is overdue, in nanoseconds. */
     public long knockIntervalNs() {
         return Math.ceilDiv(heartbeatIntervalNs, KNOCKS_A_HEARTBEAT);
     }
 
     /**
-     * Returns for how long this replica helps to elect no other after it has heard a leader, come what may, nanoseconds. Without leases that is 0: a
-     * restart or a closed port ends the wait.
+     * Returns how long this replica guarantees not to vote after contact with a leader, in nanoseconds. Returns 0 if
+     * leases are disabled, because a restart or a fast election can then end the wait early.
      */
     public long promiseNs() {
         return leasePercent > 0 ? electionTimeoutNs : 0;
     }
 
-    /** Returns how long a lease holds, nanoseconds. */
+    /** Returns the lease duration in nanoseconds. */
     public long leaseNs() {
         return electionTimeoutNs / 100 * leasePercent;
     }

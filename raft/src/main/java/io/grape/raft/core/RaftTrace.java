@@ -3,53 +3,53 @@ package io.grape.raft.core;
 import org.agrona.DirectBuffer;
 
 /**
- * Told of every transition and every message of one replica, in the order in which they happen.
+ * Listener for all state transitions and messages of one replica, in order. Used for debugging and to validate runs
+ * against the TLA+ specification in {@code raft/src/spec}. Production code uses {@link #NONE}.
  *
- * <p>For checking behaviours against the specification in {@code raft/src/spec}, and for debugging; {@link #NONE} in
- * production. One object a replica. Thread: the group's pipeline, from inside the replica's methods, which an
- * implementation must not call back. Buffers are valid during the call only. A method is called after what it tells of
- * is staged, except {@link #roleTaken}, which comes before the term that it names is staged.
+ * <p>Each replica needs its own instance. Callbacks run on the group's pipeline thread and must not call back into
+ * the replica. Buffers are valid only during the call. Each callback follows the change that it reports, except
+ * {@link #roleTaken}, which is called before the new term is staged.
  */
 public interface RaftTrace {
-    /** Listens to nothing. As long as it is the only implementation that is loaded its calls are compiled away. */
+    /** Ignores all events. The JIT eliminates the calls as long as no other implementation is loaded. */
     RaftTrace NONE = new NoTrace();
 
-    /** The replica was constructed over what its disk held. */
+    /** Called when the replica has been constructed from its recovered state. */
     void started(long term, int votedFor, long commitIndex, long lastIndex, long lastTerm);
 
-    /** A message came in; nothing of it is checked or believed yet. */
+    /** Called when a message is received, before it is validated. */
     void received(DirectBuffer message, int offset, int length);
 
-    /** A message was put out for a node; it may still wait for the disk. */
+    /** Called when a message is queued. It may still have to wait for fsync. */
     void sent(int toNodeId, DirectBuffer message, int offset, int length);
 
-    /** A heartbeat came in a frame, or the answer to one; nothing of it is checked or believed yet. */
+    /** Called when a coalesced heartbeat or response is received, before it is validated. */
     void beatReceived(boolean isAnswer, int fromNodeId, long term, long index, long indexTerm);
 
-    /** A heartbeat was put out for a frame, or the answer to one; it does not wait for the disk. */
+    /** Called when a heartbeat or response is queued for coalescing. It does not wait for fsync. */
     void beatSent(boolean isAnswer, int toNodeId, long term, long index, long indexTerm);
 
-    /** The replica takes a role, perhaps the one that it had, in this term. */
+    /** Called on every role transition, even if the new role equals the old one. */
     void roleTaken(Role role, long term, int leaderNodeId, RoleReason reason);
 
-    /** Term, vote and commit index were staged: one operation of the log. */
+    /** Called when the hard state has been staged. Counts as one log operation. */
     void hardStateStaged(long term, int votedFor, long commitIndex);
 
-    /** An entry was staged: one operation of the log. */
+    /** Called when an entry has been staged. Counts as one log operation. */
     void appended(long index, long term, short entryType, DirectBuffer payload, int offset, int length);
 
-    /** The removal of this entry and all after it was staged: one operation of the log. */
+    /** Called when the removal of this entry and all later ones has been staged. Counts as one log operation. */
     void truncatedFrom(long index);
 
-    /** The replica knows of its own log that it is durable so far. */
+    /** Called when the local durable index advances. */
     void durableTo(long index);
 
-    /** The commit index as it is now; it may be what it was. */
+    /** Called with the current commit index, which may be unchanged. */
     void committedTo(long index);
 
-    /** A snapshot took the place of the log up to this entry. */
+    /** Called when a snapshot has replaced the log up to and including this index. */
     void snapshotInstalled(long index, long term);
 
-    /** The log begins after this entry. */
+    /** Called when the log has been compacted up to and including this index. */
     void compactedTo(long index);
 }

@@ -3,9 +3,10 @@ package io.grape.raft.core;
 import java.util.Arrays;
 
 /**
- * Linearizable reads whose fate is known: confirmed at an index, or failed because leadership ended.
+ * Results of ReadIndex requests. Each read is either confirmed with a read index or failed because the leader stepped
+ * down.
  *
- * <p>Thread: its owner's. Grows when it must and never shrinks.
+ * <p>Grows on demand and never shrinks. Not thread-safe.
  */
 public final class ReadResults {
     private long[] confirmedTokens = new long[64];
@@ -16,32 +17,32 @@ public final class ReadResults {
 
     ReadResults() {}
 
-    /** Returns how many reads are confirmed. */
+    /** Returns the number of confirmed reads. */
     public int confirmedCount() {
         return confirmedCount;
     }
 
-    /** Returns the token that {@link RaftGroup#readIndex} was given. */
+    /** Returns the token that was passed to {@link RaftGroup#readIndex} for confirmed read {@code i}. */
     public long confirmedToken(int i) {
         return confirmedTokens[i];
     }
 
-    /** Returns the index that must be applied before the read is answered. */
+    /** Returns the index that must be applied before confirmed read {@code i} is served. */
     public long confirmedIndex(int i) {
         return confirmedIndices[i];
     }
 
-    /** Returns how many reads failed. */
+    /** Returns the number of failed reads. */
     public int failedCount() {
         return failedCount;
     }
 
-    /** Returns the token of a failed read; it may be asked again of the new leader. */
+    /** Returns the token of failed read {@code i}. The read can be retried on the new leader. */
     public long failedToken(int i) {
         return failedTokens[i];
     }
 
-    /** Forgets every result. */
+    /** Removes all results. */
     public void clear() {
         confirmedCount = 0;
         failedCount = 0;

@@ -1,16 +1,16 @@
 package io.grape.raft.core;
 
 /**
- * A replica's state at one moment, for checks, traces and status pages.
+ * An immutable copy of a replica's state, for invariant checks, traces and status pages.
  *
- * @param nodeId       the replica's node
- * @param role         its role
- * @param term         current term
- * @param votedFor     vote in that term, or {@link RaftGroup#NO_NODE}
- * @param leaderNodeId leader as known here, or {@link RaftGroup#NO_NODE}
- * @param commitIndex  highest index known to be committed
- * @param durableIndex highest index known to be durable here
- * @param lastIndex    end of the log, staged entries included
+ * @param nodeId the replica's node id
+ * @param role current role
+ * @param term current term
+ * @param votedFor vote in that term, or {@link RaftGroup#NO_NODE}
+ * @param leaderNodeId known leader, or {@link RaftGroup#NO_NODE}
+ * @param commitIndex highest index known to be committed
+ * @param durableIndex highest index known to be durable locally
+ * @param lastIndex last log index, including staged entries
  */
 public record ReplicaView(
         int nodeId,
@@ -21,7 +21,7 @@ public record ReplicaView(
         long commitIndex,
         long durableIndex,
         long lastIndex) {
-    /** Returns a copy of what the replica is now. */
+    /** Captures the replica's current state. */
     public static ReplicaView of(RaftGroup group) {
         return new ReplicaView(
                 group.config().nodeId(),

@@ -6,10 +6,12 @@ import io.grape.raft.core.progress.ProgressState;
 import io.grape.raft.core.progress.SlowStart;
 
 /**
- * Writes the leader's log to its peers, once a batch: entries, heartbeats, read confirmations and repeats.
+ * Sends the leader's appends, heartbeats, read confirmations and retransmissions, once per batch.
  *
- * <p>Paper, section 5.3; thesis, sections 10.2.1 (disk and network side by side) and 10.2.2 (batching, pipelining).
- * Thread: the group's pipeline. Allocates nothing.
+ * <p>See the Raft paper, section 5.3, and the thesis, sections 10.2.1 (writing to disk in parallel) and 10.2.2
+ * (batching and pipelining).
+ *
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class Replicator {
     private final RaftState state;
@@ -47,7 +49,7 @@ final class Replicator {
         }
     }
 
-    /** A window of appends ahead of their answers. */
+    /** Sends appends without waiting for responses, up to the in-flight limit. */
     @HotPath
     private void pipeline(Progress peer, boolean readRound, long nowNs, RaftOutput out) {
         if (state.log.termAt(peer.next() - 1) == RaftLog.NULL_TERM) {
@@ -70,12 +72,15 @@ final class Replicator {
         }
     }
 
-    /** Sends what the window has room for, and for a learner its {@link SlowStart}; returns whether that was anything. */
+    /**
+     * Sends as many entries as the in-flight window and a learner's {@link SlowStart} allow. Returns whether any were
+     * sent.
+     */
     @HotPath
     private boolean sendWindow(Progress peer, long nowNs, RaftOutput out) {
         SlowStart pace = peer.slowStart();
         if (!pace.isOver()) {
-            // What is not sent yet is in the log for sure.
+            // Count only unsent entries, which are guaranteed to be in the log.
             long written = pace.isUnderWay() ? payloadBytesFrom(Math.max(pace.seenIndex() + 1, peer.next())) : 0;
             pace.look(state.log.lastIndex(), written, state.reads.currentRound(), nowNs);
         }
@@ -98,7 +103,7 @@ final class Replicator {
         return bytes;
     }
 
-    /** One append at a time. The first carries entries, since it mostly succeeds; repeats carry none. */
+    /** Sends one append at a time. The first probe usually succeeds, so it carries entries; retries are empty. */
     @HotPath
     private void probe(Progress peer, boolean readRound, long nowNs, RaftOutput out) {
         if (state.log.termAt(peer.next() - 1) == RaftLog.NULL_TERM) {
@@ -120,7 +125,10 @@ final class Replicator {
         }
     }
 
-    /** Sends as many entries as one append may hold; false if the window, the output or the peer's stream is full. */
+    /**
+     * Sends one append with as many entries as fit. Returns false if the window, the output or the peer's stream is
+     * full.
+     */
     @HotPath
     private boolean sendEntries(Progress peer, long nowNs, RaftOutput out) {
         RaftLog log = state.log;
@@ -149,8 +157,8 @@ final class Replicator {
     }
 
     /**
-     * A heartbeat to a peer whose log is known to meet ours: in a frame with those of other groups, if it can be. The index
-     * is one that was sent already, and the peer compares its term before it commits.
+     * Sends a heartbeat, coalesced if possible, to a peer whose log is known to match. The commit index is capped at
+     * the last entry sent, and the peer checks that entry's term before committing.
      */
     @HotPath
     private void beat(Progress peer, long nowNs, RaftOutput out) {
@@ -181,7 +189,7 @@ final class Replicator {
         peer.commitSent(state.commitIndex);
     }
 
-    /** Returns when {@link #replicate} has something to send although nothing else happened. */
+    /** Returns the next time at which {@link #replicate} must run even without new input. */
     @HotPath
     long nextDueNs() {
         if (state.waitsForOwnVote() || state.isResting) {
@@ -198,7 +206,8 @@ final class Replicator {
     private long nextDueNs(Progress peer) {
         long due = heartbeatDueNs(peer);
         if (peer.state() != ProgressState.REPLICATE) {
-            // An unanswered probe is repeated; one that is not even asked found no room in the output.
+            // An outstanding probe is retried after a timeout. If none is outstanding, the output was full, so retry on
+            // the next tick.
             return peer.probeOutstanding()
                     ? Math.min(due, peer.lastSentNs() + probeTimeoutNs(peer) + 1)
                     : Long.MIN_VALUE;
@@ -207,22 +216,21 @@ final class Replicator {
         if (owesCommit(peer)) {
             due = Math.min(due, commitDueNs(peer));
         }
-        // Whether the window or the output was full or a learner is held back, the next tick is soon enough to look
-        // again.
+        // Unsent entries are blocked by the window, the output or slow start. Retry on the next tick.
         return peer.next() <= state.log.lastIndex() ? Long.MIN_VALUE : due;
     }
 
     /**
-     * When a peer that owes an answer is sent the next append, if need be an empty one. Most answers are late and not lost, because a
-     * disk was busy, and sending everything again would keep it busy. Whatever follows a lost append is refused at once,
-     * and the refusal says from where to go on.
+     * Returns when to send another append, possibly empty, to a peer with an overdue response. Entries are not
+     * resent, because the usual cause is a busy disk and resending would add to its load. If an append was lost, the
+     * peer rejects the next one and reports where to resume.
      */
     @HotPath
     private long askDueNs(Progress peer) {
         return peer.inflight().count() == 0 ? Long.MAX_VALUE : peer.lastAppendNs() + retransmitTimeoutNs(peer) + 1;
     }
 
-    /** When a peer that has not answered anything is given one append at a time. */
+    /** Returns when an unresponsive peer falls back to the probe state. */
     @HotPath
     private long silentNs(Progress peer) {
         return peer.inflight().count() == 0
@@ -236,7 +244,7 @@ final class Replicator {
         return nowNs - peer.lastSentNs() > probeTimeoutNs(peer);
     }
 
-    /** Probes are repeated, each time after twice as long. */
+    /** Returns the probe timeout, which doubles with each retry. */
     private long probeTimeoutNs(Progress peer) {
         return retransmitTimeoutNs(peer) << Math.min(peer.probesUnanswered(), 10);
     }
@@ -246,8 +254,8 @@ final class Replicator {
     }
 
     /**
-     * An interval after the last word to the peer; but where heartbeats share frames it is the next whole interval of the
-     * node's clock, which is no later and the same for all groups: or each would fill a frame of its own.
+     * Returns when the next heartbeat is due, at most one interval after the last message. Coalesced heartbeats are
+     * aligned to multiples of the interval, so that all groups share a frame.
      */
     @HotPath
     private long heartbeatDueNs(Progress peer) {
@@ -259,8 +267,8 @@ final class Replicator {
     }
 
     /**
-     * A quiet follower learns of a commit sooner than with the next heartbeat. While entries flow the next append tells it, which
-     * saves a message and its answer to each.
+     * Returns whether to send the commit index ahead of the next heartbeat. Under load it is piggybacked on the next
+     * append instead, which saves a round trip per commit.
      */
     @HotPath
     private boolean isCommitDue(Progress peer, long nowNs) {

@@ -1,13 +1,13 @@
 package io.grape.raft.core;
 
-/** What a replica is in its term. Paper, figure 4; PRE_CANDIDATE: thesis, section 9.6. */
+/** A replica's role in the current term (Raft paper, figure 4; for pre-vote, thesis section 9.6). */
 public enum Role {
-    /** Answers others. A learner stays one for as long as it is not a voter. */
+    /** Responds to leaders and candidates. Learners are always followers. */
     FOLLOWER,
-    /** Asks whether an election could be won, without raising its term. */
+    /** Requests pre-votes without incrementing its term. */
     PRE_CANDIDATE,
-    /** Asks for votes. */
+    /** Requests votes. */
     CANDIDATE,
-    /** The only one that appends of its own. */
+    /** Accepts proposals and replicates the log. */
     LEADER
 }

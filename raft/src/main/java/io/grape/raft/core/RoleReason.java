@@ -1,29 +1,29 @@
 package io.grape.raft.core;
 
-/** Why a replica changed its role. */
+/** The cause of a role transition. */
 public enum RoleReason {
     /** The replica started. */
     START,
-    /** No leader was heard for the randomised election timeout. */
+    /** The randomized election timeout elapsed without contact from a leader. */
     ELECTION_TIMEOUT,
-    /** A quorum would vote, so the term is raised. */
+    /** A quorum granted the pre-vote. */
     PRE_VOTE_WON,
-    /** A quorum voted. */
+    /** A quorum granted the vote. */
     ELECTION_WON,
-    /** A quorum refused, or a rival was let go first. */
+    /** A quorum rejected the vote, or the replica yielded to another pre-candidate. */
     ELECTION_LOST,
     /** A message carried a newer term. */
     NEWER_TERM,
-    /** The leader of this term spoke. */
+    /** A message arrived from the leader of the current or a newer term. */
     LEADER_HEARD,
-    /** The leader did not hear a quorum for an election timeout. */
+    /** The leader had no response from a quorum for an election timeout. */
     QUORUM_LOST,
-    /** The leader handed its office over. */
+    /** The leader transferred leadership to this replica. */
     TRANSFER,
-    /** The leader is no voter of the committed configuration any more. */
+    /** The leader is no longer a voter in the committed configuration. */
     REMOVED,
-    /** The disk turned out to hold less than it acknowledged, or to be an old copy. */
+    /** The local storage was found to be rolled back or to have lost acknowledged entries. */
     EXCLUDED,
-    /** The process of the leader is said to have ended. */
+    /** The leader's process was reported to have stopped. */
     LEADER_STOPPED
 }

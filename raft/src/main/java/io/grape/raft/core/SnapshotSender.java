@@ -6,14 +6,18 @@ import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Streams the newest snapshot to a peer whose entries are gone from the log, one chunk at a time.
+ * Sends the latest snapshot, one chunk at a time, to a peer that needs compacted entries (Raft paper, section 7 and
+ * figure 13).
  *
- * <p>Paper, section 7 and figure 13. Thread: the group's pipeline. The first chunk asks how far the peer is, so that a
- * stream goes on where a lost connection or a restart cut it. If a newer snapshot takes the place of the one being
- * streamed, the stream begins again; {@link RaftGroup#streamedSnapshotIndex} lets the owner avoid that.
+ * <p>The response to the first chunk reports the peer's offset, so a transfer resumes after a disconnect or restart.
+ * The transfer starts over if a newer snapshot replaces the one being sent; callers can avoid this by checking
+ * {@link RaftGroup#streamedSnapshotIndex}.
  *
- * <p>Bytes go again only when the peer has said, after they were sent, that it lacks them. If a late chunk were repeated and each answer brought
- * another, every copy would live on to the end of the stream: the Sorcerer's Apprentice (RFC 1123, section 4.2.3.1).
+ * <p>A chunk is resent only when a later response shows that the peer lacks it. Resending on a timeout would make
+ * each duplicate trigger another until the end of the transfer (Sorcerer's Apprentice Syndrome, RFC 1123, section
+ * 4.2.3.1).
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class SnapshotSender {
     private final RaftState state;
@@ -29,7 +33,7 @@ final class SnapshotSender {
         stream(peer, false, nowNs, out);
     }
 
-    /** Sends the next chunk if the last one was answered, or one without bytes if a word is due. */
+    /** Sends the next chunk if the previous one was acknowledged, or an empty chunk if a heartbeat is due. */
     void stream(Progress peer, boolean due, long nowNs, RaftOutput out) {
         if (state.snapshots.index() != peer.snapshotIndex()) {
             peer.streamSnapshot(state.snapshots.index());
@@ -50,7 +54,7 @@ final class SnapshotSender {
                 nowNs);
     }
 
-    /** @return whether the commit index rose */
+    /** Updates the peer's progress and returns whether the commit index advanced. */
     boolean onReply(InstallSnapshotReplyDecoder reply, Progress peer, long nowNs) {
         peer.answered(reply.requestId(), reply.readId(), nowNs);
         if (reply.installedRaw() == BooleanType.TRUE.value()) {

@@ -5,65 +5,68 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One group's snapshots, as the core sees them: what a leader streams and what a follower receives. Paper, section 7.
+ * Storage for the snapshots that a leader sends and a follower receives (Raft paper, section 7).
  *
- * <p>Thread: the group's pipeline. Offsets and lengths are bytes of the snapshot. A snapshot carries the members as of its
- * index and, inside its bytes, the client sessions.
+ * <p>A snapshot includes the membership as of its index, and its data includes the client sessions. Offsets and
+ * lengths are in bytes. Called only on the group's pipeline thread.
  */
 public interface SnapshotStore {
-    /** No snapshots: the log is never compacted, and a follower refuses what a leader would stream. */
+    /** A store without snapshots. The log is never compacted, and incoming snapshots are rejected. */
     SnapshotStore NONE = new NoSnapshots();
 
-    /** {@link #begin}: this snapshot can be received, but not just now. The leader gets no answer and asks again by its timers. */
+    /**
+     * Returned by {@link #begin} if the snapshot cannot be received yet. No response is sent, and the leader retries
+     * after a timeout.
+     */
     long NOT_NOW = -2;
 
-    /** Returns the last index that the newest durable snapshot covers; 0 without one. */
+    /** Returns the last index included in the latest durable snapshot, or 0 if there is none. */
     long index();
 
-    /** Returns the term of that entry. */
+    /** Returns the term of the entry at {@link #index()}. */
     long term();
 
-    /** Returns the bytes of the newest durable snapshot. */
+    /** Returns the size of the latest durable snapshot in bytes. */
     long length();
 
-    /** Returns the members as of {@link #index()}; asked only if there is a snapshot. */
+    /** Returns the membership as of {@link #index()}. Called only if a snapshot exists. */
     Membership membership();
 
     /**
-     * Copies bytes of a snapshot that is being streamed; it stays readable while {@link RaftGroup#streamedSnapshotIndex}
-     * names it or an older one.
+     * Copies data from a snapshot that is being sent. The snapshot must stay readable while
+     * {@link RaftGroup#streamedSnapshotIndex} is at or below its index.
      *
-     * @return bytes copied; 0 at the snapshot's end, or if they would have to be waited for: see {@link #maySend}
+     * @return number of bytes copied; 0 at the end of the snapshot or if the read would block (see {@link #maySend})
      */
     int read(long index, long offset, MutableDirectBuffer target, int targetOffset, int maxLength);
 
     /**
-     * Returns whether bytes of the newest snapshot may leave now for a peer. If not, as while they are read from a disk in the
-     * background, a chunk that is due as a heartbeat goes without bytes.
+     * Returns whether data of the latest snapshot can be sent to the peer now. If not, for example during a
+     * background read, the leader sends empty chunks as heartbeats.
      *
-     * @param offset of the snapshot, where the chunk would begin
+     * @param offset offset of the chunk in the snapshot
      */
     boolean maySend(int peerNodeId, long offset, long nowNs);
 
     /**
-     * Begins to receive a snapshot, or goes on with it after a pause or a restart.
+     * Starts receiving a snapshot, or resumes after an interruption or restart.
      *
-     * @return where the next chunk must begin: all bytes before it are held of exactly this snapshot; {@link #NOT_NOW}, or any
-     *     other negative number if none can be received
+     * @return the offset of the next expected chunk, with all earlier bytes of this snapshot stored;
+     *     {@link #NOT_NOW}; or another negative value if the snapshot cannot be received
      */
     long begin(long index, long term, long totalLength);
 
     /**
-     * Stores the next bytes of the snapshot being received; {@code offset} is what is held so far.
+     * Stores the next chunk of the incoming snapshot. {@code offset} equals the number of bytes stored so far.
      *
-     * @return false if they are not held yet, as the last ones while the snapshot is being made durable in the background: the leader
-     *     gets no answer, asks again by its timers, and is told by {@link #begin} when to send them again
+     * @return false if the chunk is not stored yet, for example while the completed snapshot is synced in the
+     *     background; no response is sent, and the leader's retry resumes at the offset returned by {@link #begin}
      */
     boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length);
 
     /**
-     * All bytes are there, and durable: makes the snapshot the newest one. The core resets the log in the same batch; should
-     * the process die in between, recovery finds a snapshot that is newer than the log and resets the log itself.
+     * Makes the fully received, durable snapshot the latest one. The core resets the log in the same batch. If the
+     * process crashes in between, recovery finds the snapshot ahead of the log and completes the reset.
      */
     void install(long index, long term, Membership membership);
 }

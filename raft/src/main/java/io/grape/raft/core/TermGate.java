@@ -19,15 +19,17 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the term of every message with ours before anything else of it is believed, hands it to its handler, and is the
- * only place where roles change.
+ * Checks the term of each message, dispatches it to its handler, and performs all role transitions. Corresponds to
+ * {@code Step} in etcd/raft; see the Raft paper, figure 2 ("Rules for Servers") and figure 4.
  *
- * <p>Paper, figure 2, "Rules for Servers", and figure 4. Thread: the group's pipeline. A newer term is taken from a leader,
- * from a candidate that no live leader protects us from, or from an answer to something that we are still asking; never
- * from an answer that came too late, or a follower could be made to break the promise that leases rest on.
+ * <p>A higher term is adopted from a leader, from a candidate unless leader stickiness applies, or from a response
+ * that the current role still expects. It is never adopted from a late response, which could make a follower vote
+ * while its leader's lease is still valid.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class TermGate {
-    /** Schema version from which a node understands heartbeats in frames. */
+    /** The first schema version that supports coalesced heartbeats. */
     private static final int FRAMES_SINCE_VERSION = 2;
 
     private final RaftState state;
@@ -85,14 +87,14 @@ final class TermGate {
         }
     }
 
-    /** A leader that learns that it is an old copy of itself leads no longer. */
+    /** Handles a handshake message, and steps down if it excludes the local replica. */
     private void onIntroduction(IntroductionDecoder message, long nowNs, RaftOutput out) {
         if (introductions.onIntroduction(message, nowNs, out) && state.role != Role.FOLLOWER) {
             becomeFollower(state.term, RaftGroup.NO_NODE, RoleReason.EXCLUDED, nowNs, out);
         }
     }
 
-    /** Takes one group's part of a frame of heartbeats or answers. */
+    /** Processes this group's part of a coalesced heartbeat or response. */
     @HotPath
     void stepFrame(BeatAdapter beat, long nowNs, RaftOutput out) {
         int source = beat.sourceNodeId();
@@ -175,7 +177,10 @@ final class TermGate {
         }
     }
 
-    /** What only a term's leader sends: it is followed, and puts the election off, unless its term is over. */
+    /**
+     * Checks the term of a message from a leader. If it is valid, follows the sender, resets the election timer and
+     * returns true.
+     */
     @HotPath
     private boolean heedsLeader(int source, long term, long requestId, long nowNs, RaftOutput out) {
         if (term < state.term) {
@@ -226,7 +231,10 @@ final class TermGate {
         state.confirmReads(out);
     }
 
-    /** The peer that answers this leader in this term; null if the answer does not count, or has ended the term. */
+    /**
+     * Checks the term of a response to this leader, and returns the sender's progress. Returns null if the response
+     * is stale or its higher term made the leader step down.
+     */
     @HotPath
     private @Nullable Progress leaderOf(int source, long term, boolean counts, long nowNs, RaftOutput out) {
         Progress peer = state.peers.find(source);
@@ -252,7 +260,7 @@ final class TermGate {
         stand(true, nowNs, out);
     }
 
-    /** The leader is asked for something: it must be awake. */
+    /** Wakes the leader to handle a request. */
     @HotPath
     void stir(long nowNs) {
         hibernation.stir(nowNs);
@@ -274,7 +282,7 @@ final class TermGate {
         return isHeeded;
     }
 
-    /** Lets time pass: elections, and the end of a leader that hears no quorum. */
+    /** Runs expired timers, which may start an election or make a leader without a quorum step down. */
     @HotPath
     void tick(long nowNs, RaftOutput out) {
         introductions.tick(nowNs, out);
@@ -290,7 +298,7 @@ final class TermGate {
         }
     }
 
-    /** Returns when {@link #tick} or {@link #endOfBatch} has something to do although nothing else happened. */
+    /** Returns the next time at which {@link #tick} and {@link #endOfBatch} must run even without new input. */
     @HotPath
     long nextDueNs() {
         return Math.min(introductions.nextDueNs(), roleDueNs());
@@ -333,10 +341,13 @@ final class TermGate {
         become(Role.FOLLOWER, term, leader, reason, nowNs, out);
     }
 
-    /** The one transition. A raised term clears the vote, and both are staged before anything can depend on them. */
+    /**
+     * Performs every role transition. A higher term resets the vote, and both are staged before any message can
+     * depend on them.
+     */
     private void become(Role role, long term, int leader, RoleReason reason, long nowNs, RaftOutput out) {
-        assert term >= state.term : "a term never falls";
-        assert role != Role.LEADER || state.role == Role.CANDIDATE : "only a candidate becomes leader";
+        assert term >= state.term : "term must not decrease";
+        assert role != Role.LEADER || state.role == Role.CANDIDATE : "only a candidate can become leader";
         hibernation.end(nowNs);
         if (term > state.term || leader != RaftGroup.NO_NODE) {
             state.endHaste(nowNs);
@@ -346,7 +357,8 @@ final class TermGate {
         }
         if (role != state.role) {
             out.roleHasChanged();
-            // A message that is no leader's must not put an election off, so a newer term alone keeps the deadline.
+            // A higher term alone keeps a candidate's deadline, because messages from non-leaders must not postpone an
+            // election.
             if (state.role == Role.LEADER || role != Role.FOLLOWER || reason == RoleReason.ELECTION_LOST) {
                 state.resetElectionTimer(nowNs);
             }
@@ -382,7 +394,7 @@ final class TermGate {
         }
     }
 
-    /** Ends a batch: a leader writes to its peers, before its own log goes to disk. */
+    /** Ends a batch. A leader queues appends to its peers without waiting for its own log to be synced. */
     @HotPath
     void endOfBatch(long nowNs, RaftOutput out) {
         if (state.role == Role.LEADER) {
@@ -432,14 +444,20 @@ final class TermGate {
         }
     }
 
-    /** Whether a leader has not heard a quorum for an election timeout. Thesis, section 6.2. */
+    /**
+     * Returns whether the leader has had no response from a quorum for an election timeout (CheckQuorum; Raft thesis,
+     * section 6.2).
+     */
     @HotPath
     private boolean isQuorumLost(long nowNs) {
         long heardNs = state.peers.reached(Measure.CONTACT, nowNs);
         return nowNs - heardNs > state.config.timing().electionTimeoutNs();
     }
 
-    /** Returns the next time; {@link Long#MIN_VALUE} for the next tick, {@link Long#MAX_VALUE} for never. */
+    /**
+     * Returns the next deadline: {@link Long#MIN_VALUE} for the next tick, or {@link Long#MAX_VALUE} if no timer is
+     * running.
+     */
     @HotPath
     private long roleDueNs() {
         if (state.isResting) {
@@ -457,7 +475,7 @@ final class TermGate {
     @HotPath
     private long quorumLostNs() {
         long heardNs = state.peers.count() == 0 ? Long.MAX_VALUE : state.peers.reached(Measure.CONTACT, Long.MAX_VALUE);
-        // A leader whose own vote is enough never loses its quorum.
+        // A leader that is the only voter never loses its quorum.
         return heardNs == Long.MAX_VALUE
                 ? Long.MAX_VALUE
                 : heardNs + state.config.timing().electionTimeoutNs() + 1;

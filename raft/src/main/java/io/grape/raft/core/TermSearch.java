@@ -2,11 +2,14 @@ package io.grape.raft.core;
 
 import io.grape.platform.HotPath;
 
-/** Finds where a term begins or ends in a log. Terms never fall along a log, so both are binary searches. */
+/** Binary searches for term boundaries in a log, whose terms are non-decreasing. */
 final class TermSearch {
     private TermSearch() {}
 
-    /** Returns the least index in {@code low..high} whose term is at least {@code term}; the entry at {@code high} is. */
+    /**
+     * Returns the lowest index in {@code low..high} whose term is at least {@code term}. The entry at {@code high}
+     * must qualify.
+     */
     @HotPath
     static long firstOfTerm(RaftLog log, long term, long low, long high) {
         long from = low;

@@ -4,11 +4,14 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.VoteRequestDecoder;
 
 /**
- * Answers RequestVote: one vote a term, only to a log at least as new, and not while a leader is alive.
+ * Handles RequestVote and pre-vote requests. A replica grants one vote per term, only to a candidate with an
+ * up-to-date log, and not while its leader is alive. See the Raft paper, sections 5.2 and 5.4.1, and the thesis,
+ * sections 4.2.3 (leader stickiness) and 9.6 (pre-vote).
  *
- * <p>Paper, sections 5.2 and 5.4.1; thesis, sections 4.2.3 (stickiness) and 9.6 (pre-vote). Thread: the group's pipeline.
- * A vote leaves through {@code sendOnceDurable}; refusals and pre-votes claim nothing of the disk and leave at once. The
- * term gate has passed: for a real vote the request's term is at most ours.
+ * <p>A granted vote goes through {@code sendOnceDurable}; rejections and pre-votes are sent immediately. For a real
+ * vote, {@link TermGate} has already adopted any higher term.
+ *
+ * <p>Confined to the group's pipeline thread.
  */
 final class VoteRequestHandler {
     private final RaftState state;
@@ -20,9 +23,11 @@ final class VoteRequestHandler {
     }
 
     /**
-     * Promises a vote, or refuses. Changes neither term nor vote, so that it can neither disturb a leader nor be owed to the disk.
+     * Grants or rejects a pre-vote. The term and vote do not change, so a pre-vote cannot disrupt a leader and needs
+     * no fsync.
      *
-     * @return whether this replica is in {@link Haste} and lets the candidate go first, so that its own pre-votes must not count any more
+     * @return whether this replica yields to the candidate in a fast election (see {@link Haste}) and must abandon
+     *     its own pre-vote
      */
     boolean onPreVote(VoteRequestDecoder request, long nowNs, RaftOutput out) {
         int candidate = request.sourceNodeId();
@@ -32,7 +37,7 @@ final class VoteRequestHandler {
         }
         boolean granted = request.term() > state.term && isUpToDate(request);
         boolean isRival = state.haste.isOn() && request.term() == state.term + 1;
-        // Who could have the promise and is only to wait gets no answer, as one that asks while a leader lives.
+        // An eligible rival that loses the tie-break is ignored rather than rejected, as if the leader were alive.
         boolean isPassedOver = isRival && granted && goesBefore(request);
         if (!isPassedOver) {
             publisher.voteReply(out.sendNow(), candidate, granted ? request.term() : state.term, granted, true);
@@ -41,7 +46,8 @@ final class VoteRequestHandler {
         if (givesWay) {
             state.resetElectionTimer(nowNs);
         } else if (isRival) {
-            // It has given the leader up too, which it may not have when it was asked last.
+            // The rival has now detected the leader failure too, so retry immediately in case it ignored the previous
+            // request.
             state.electionDeadlineNs = nowNs;
         }
         return givesWay;
@@ -53,7 +59,7 @@ final class VoteRequestHandler {
                 && Haste.goesBefore(state.config.nodeId(), rival.sourceNodeId(), state.config.groupId());
     }
 
-    /** Gives the vote of this term, or refuses it. */
+    /** Grants or rejects the vote for the current term. */
     void onVote(VoteRequestDecoder request, long nowNs, RaftOutput out) {
         int candidate = request.sourceNodeId();
         boolean granted = request.term() == state.term
@@ -82,7 +88,7 @@ final class VoteRequestHandler {
                 state.leaderIsAlive(nowNs), request.leadershipTransferRaw() == BooleanType.TRUE.value());
     }
 
-    /** Returns whether the candidate's log holds what ours does not. */
+    /** Returns whether the candidate's log is strictly more up-to-date than the local log. */
     boolean isNewer(VoteRequestDecoder request) {
         boolean same = request.lastLogTerm() == state.lastTerm() && request.lastLogIndex() == state.log.lastIndex();
         return !same && isUpToDate(request);

@@ -1,13 +1,13 @@
 /**
- * The pure Raft core: one {@link io.grape.raft.core.RaftGroup} per group, a deterministic state machine.
+ * The Raft protocol as a deterministic state machine. Start reading at {@link io.grape.raft.core.RaftGroup}, which
+ * represents one replica of one group.
  *
- * <p>Inputs are messages, ticks, proposals, reads and durable acknowledgements; outputs are staged log entries and the
- * lists of a {@link io.grape.raft.core.RaftOutput}, whose names are the durability rule. Called by the pipeline's
- * consensus handler, always on that one thread. The core never knows threads, clocks, files, sockets or randomness: the
- * time and the seed are handed in, so one seed gives one history.
+ * <p>Inputs are messages, ticks, proposals, reads and durability notifications. Outputs are staged log writes and a
+ * {@link io.grape.raft.core.RaftOutput}. All calls come from the pipeline's consensus thread. The core uses no
+ * threads, clocks, files or sockets; the time and the random seed are injected, so runs are reproducible.
  *
- * <p>Paper: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version; "thesis" means
- * Ongaro, "Consensus: Bridging Theory and Practice".
+ * <p>"Paper" refers to Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
+ * version), and "thesis" to Ongaro, "Consensus: Bridging Theory and Practice".
  */
 @NullMarked
 package io.grape.raft.core;

@@ -14,22 +14,24 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 
 /**
- * Replays the groups of a journal behind damage: whose records were lost is not known, so every group is doubted.
+ * Replays the records that follow a corrupt region of the journal. The lost records could belong to any group, so
+ * every group becomes suspect.
  *
- * <p>A doubted group is cleared by a later GROUP_STATE that agrees with what was read before the damage. Any other keeps only
- * what nobody can have replaced since, its entries up to the commit index, takes what still follows without a gap, and is
- * under repair: it remembers the highest index that it may have acknowledged, and gets the entries from its peers by the
- * usual check of (index, term).
+ * <p>A suspect group is cleared by a later GROUP_STATE record that matches the state replayed before the corruption.
+ * Every other group is truncated to its commit index, because only committed entries cannot have been overwritten,
+ * and is put under repair. Such a group still accepts contiguous later entries, records the highest index it may have
+ * acknowledged, and recovers the rest from its peers through Raft's (index, term) consistency check.
  *
- * <p>All is derived from the records in their order, so each opening comes to the same result. Thread: the one that opens.
+ * <p>The result depends only on the record sequence, so it is the same on every open. Confined to the thread that
+ * opens the journal.
  */
 final class DamagedGroups {
     private final IntHashSet doubted = new IntHashSet();
     private boolean damaged;
-    /** Whether there was damage at an earlier opening; it may read well again. */
+    /** Whether an earlier open found corruption. The affected bytes may be readable again by now. */
     private boolean wasDamaged;
 
-    /** Learns that records of any group may have been lost here. */
+    /** Marks all groups as suspect, since records of any of them may have been lost at this point. */
     void onDamage(Iterable<GroupLog> groups) {
         damaged = true;
         for (GroupLog group : groups) {
@@ -37,7 +39,7 @@ final class DamagedGroups {
         }
     }
 
-    /** Ends the replay: no doubt was cleared for the groups that are left. */
+    /** Ends the replay and puts the groups that are still suspect under repair. */
     void finish(Iterable<GroupLog> groups) {
         for (GroupLog group : groups) {
             if (doubted.remove(group.groupId())) {
@@ -51,9 +53,10 @@ final class DamagedGroups {
     }
 
     /**
-     * Puts a group under repair whose state is known but not where all of its entries are: copies of them were in what is damaged.
+     * Puts a group under repair because some of its entries were not found: their relocated copies were in a corrupt
+     * region.
      *
-     * @return false if nothing is or was damaged, so that nothing explains it
+     * @return false if no current or earlier corruption explains the missing entries
      */
     boolean lacksEntries(GroupLog group) {
         GroupState state = group.current();
@@ -63,10 +66,10 @@ final class DamagedGroups {
     }
 
     /**
-     * Takes a record, if its group is doubted or under repair.
+     * Replays a record if its group is suspect or under repair.
      *
-     * @param known whether the group had records before
-     * @return whether the record is dealt with
+     * @param known whether earlier records of the group have been replayed
+     * @return whether the record was handled
      */
     boolean replay(GroupLog group, boolean known, DirectBuffer buffer, int record, long position) {
         if (doubted.contains(group.groupId()) || (damaged && !known)) {
@@ -108,13 +111,14 @@ final class DamagedGroups {
         switch (RecordDescriptor.intField(buffer, record, REPAIR_OFFSET)) {
             case UNDER_REPAIR -> {
                 if (current.underRepair && current.lastIndex < state.lastIndex) {
-                    // Entries of it were lost in more damage, but not what it says of votes and acknowledgements.
+                    // Further corruption lost entries that this state covers, but its vote and acknowledged index
+                    // remain valid.
                     takeHardState(current, state.term, state.votedFor, state.commitIndex);
                     mayHaveAcknowledged(current, Math.max(state.lastIndex, state.repairThrough));
                     return true;
                 }
                 if (state.markIndex < current.markIndex) {
-                    // Not only the log was lost but the state behind it: it begins anew.
+                    // The state machine was lost as well as the log, so the log restarts.
                     group.index().restart();
                     current.lastIndex = state.markIndex;
                 }
@@ -132,7 +136,7 @@ final class DamagedGroups {
         return true;
     }
 
-    /** Takes a state as it is. Of entries that it holds behind those that were read only stale places are known. */
+    /** Adopts a recorded state. Clears the stale positions of entries beyond the last one replayed. */
     private static void take(GroupLog group, GroupState state) {
         GroupState current = group.current();
         for (long at = Math.max(current.lastIndex, state.markIndex) + 1; at <= state.lastIndex; at++) {
@@ -158,12 +162,15 @@ final class DamagedGroups {
             case RecordDescriptor.SNAPSHOT_MARK ->
                 takeMark(group, index, term, RecordDescriptor.longField(buffer, record, MARK_LAST_INDEX_OFFSET));
             default -> {
-                // Fillers and what a later version may add say nothing of the log.
+                // Padding and record types from later versions do not affect the log.
             }
         }
     }
 
-    /** What stands behind a mark stays if the log held the very entry; where that lay may not be known any more, so the mark says it. */
+    /**
+     * Applies a snapshot mark. Later entries are retained if the log contained the marked entry. That entry may no
+     * longer be available, so the mark records the resulting last index.
+     */
     private static void takeMark(GroupLog group, long index, long term, long lastIndex) {
         GroupState state = group.current();
         mayHaveAcknowledged(state, lastIndex);
@@ -189,7 +196,7 @@ final class DamagedGroups {
             state.lastIndex = index;
             state.lastTerm = term;
         } else if (group.index().position(index) != LogIndex.NULL_POSITION && group.termAt(index) != term) {
-            // The truncation before it was lost. If its place was not known, it is a copy.
+            // The preceding truncation record was lost. (An entry with no known position is a relocated copy instead.)
             state.lastIndex = index;
             state.lastTerm = term;
         }
@@ -205,7 +212,7 @@ final class DamagedGroups {
         }
     }
 
-    /** The hard state with which a term began may be lost: what was written in that term says that it did. */
+    /** Infers the term from a record written in it, in case the hard state that started the term was lost. */
     private static void mustHaveHeard(GroupState state, long term) {
         if (term > state.term) {
             state.term = term;

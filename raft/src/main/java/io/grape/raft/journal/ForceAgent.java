@@ -7,10 +7,10 @@ import org.agrona.concurrent.AgentTerminationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes durable what the pipeline wrote, as the sync policy asks, and tells how far it got.
+ * Syncs the journal according to the {@link SyncPolicy} and publishes the durable position.
  *
- * <p>Group commit without timers: what is written while a force runs is the next force. Thread: its own agent's;
- * {@link #durablePosition} and {@link #failure} may be asked by any.
+ * <p>Implements group commit without timers: everything written during one sync is covered by the next. Runs on its
+ * own agent thread; {@link #durablePosition} and {@link #failure} may be called from any thread.
  */
 public final class ForceAgent implements Agent {
     private final Journal journal;
@@ -23,22 +23,22 @@ public final class ForceAgent implements Agent {
     private volatile long durablePosition;
     private volatile @Nullable FaultException failure;
 
-    /** Learns what became of what was written. Called on the agent's thread; must not block. */
+    /** Receives sync results. Called on the agent's thread; must not block. */
     public interface Listener {
-        /** Replies to what was written before the position may leave. */
+        /** Called when writes before {@code position} may be acknowledged. */
         void onDurable(long position);
 
-        /** A force took so long. */
+        /** Called after each sync with its duration. */
         default void onForced(long durationNs) {}
 
-        /** The disk failed: the node must stop, without answering anything that still waits. */
+        /** Called when a sync fails. The node must stop without acknowledging any pending write. */
         void onForceFailed(FaultException fault);
     }
 
     /**
-     * @param journal   what to force; its configuration holds the policy
-     * @param nanoClock monotonic, for {@link SyncPolicy#ASYNC} and for how long forces take
-     * @param listener  told after {@link #durablePosition} has moved
+     * @param journal journal to sync; its configuration supplies the policy
+     * @param nanoClock monotonic clock, used to schedule {@link SyncPolicy#ASYNC} syncs and to time syncs
+     * @param listener notified after {@link #durablePosition} advances
      */
     public ForceAgent(Journal journal, LongSupplier nanoClock, Listener listener) {
         this.journal = journal;
@@ -50,14 +50,14 @@ public final class ForceAgent implements Agent {
     }
 
     /**
-     * Returns the position up to which replies may leave: forced under {@link SyncPolicy#FORCE}, written under the others.
-     * Any thread.
+     * Returns the position up to which writes may be acknowledged: the synced position under
+     * {@link SyncPolicy#FORCE}, otherwise the written position. Thread-safe.
      */
     public long durablePosition() {
         return durablePosition;
     }
 
-    /** Returns why forcing ended, or null while it has not. Any thread. */
+    /** Returns the failure that stopped this agent, or null if there is none. Thread-safe. */
     public @Nullable FaultException failure() {
         return failure;
     }
@@ -73,7 +73,7 @@ public final class ForceAgent implements Agent {
             } else if (policy == SyncPolicy.ASYNC) {
                 work += forceIfDue();
             } else if (policy == SyncPolicy.NONE && journal.hasUnforcedSegment()) {
-                // Segments are given back only when what follows them is on disk.
+                // A segment can be recycled only after the data that follows it is on disk.
                 force();
                 work++;
             }
@@ -92,7 +92,7 @@ public final class ForceAgent implements Agent {
 
     @Override
     public String roleName() {
-        return "grape-force-" + journal.config().pipelineId();
+        return "grape-sync-" + journal.config().pipelineId();
     }
 
     private void force() {

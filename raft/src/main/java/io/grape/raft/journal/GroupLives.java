@@ -11,7 +11,10 @@ import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import org.agrona.DirectBuffer;
 
-/** What a group's log knows of the nodes' lives: LIFE records, staged and written. Thread: the pipeline's. */
+/**
+ * Persists a group's incarnation table as INCARNATION records, tracking staged and written state separately. Confined
+ * to the pipeline thread.
+ */
 final class GroupLives {
     private static final long NOTHING_WRITTEN = -1;
 
@@ -25,12 +28,12 @@ final class GroupLives {
         this.groupId = groupId;
     }
 
-    /** Returns what is known, staged records included. */
+    /** Returns the table, including staged records. */
     LifeTable current() {
         return current;
     }
 
-    /** Stages a record; the frame has room for it. */
+    /** Stages a record. The caller ensures that the frame has space for it. */
     void stage(BatchFrame frame, int nodeId, long diskId, long incarnation, int state) {
         stageRecord(frame, nodeId, diskId, incarnation, state);
         current.put(nodeId, diskId, incarnation, state);
@@ -44,7 +47,7 @@ final class GroupLives {
         frame.putInt(record, LIFE_STATE_OFFSET + Integer.BYTES, 0);
     }
 
-    /** Learns that the batch was written as a frame that begins at a position. */
+    /** Called after the batch has been written as a frame starting at the given position. */
     void onFlushed(long newFramePosition) {
         if (staged) {
             written.set(current);
@@ -53,17 +56,17 @@ final class GroupLives {
         }
     }
 
-    /** Returns whether all that was staged is on disk, or written where the policy asks for no more. */
+    /** Returns whether all records are as durable as the sync policy requires. */
     boolean areDurable(long durablePosition) {
         return !staged && durablePosition > framePosition;
     }
 
-    /** Returns the bytes of {@link #stageWritten}. */
+    /** Returns the number of bytes that {@link #stageWritten} adds to a frame. */
     int writtenLength() {
         return written.count() * align(LIFE_LENGTH);
     }
 
-    /** Stages all that is written, so that no earlier segment is needed to know it. */
+    /** Stages a copy of the written table, so that recovery does not depend on earlier segments. */
     void stageWritten(BatchFrame frame) {
         for (int slot = 0; slot < written.count(); slot++) {
             stageRecord(
@@ -71,7 +74,7 @@ final class GroupLives {
         }
     }
 
-    /** Takes a record that was recovered. */
+    /** Applies a record read during recovery. */
     void replay(DirectBuffer buffer, int record) {
         current.put(
                 (int) RecordDescriptor.index(buffer, record),

@@ -26,13 +26,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One group's part of the journal: its log and hard state, staged and written.
+ * One Raft group's view of the journal: its log and hard state, both staged and written.
  *
- * <p>Thread: the pipeline's, for everything but {@link #read}, which one more thread may call for entries at or below a commit
- * index that it got from the pipeline's thread through a release and an acquire. Writing and reading allocate nothing but a
- * chunk of the index now and then while the log grows.
+ * <p>Confined to the pipeline thread, except that one other thread may call {@link #read} for entries at or below a
+ * commit index that the pipeline thread published with release/acquire ordering. Reads and writes do not allocate,
+ * apart from an occasional index chunk as the log grows.
  *
- * <p>Invariants: {@code 0 <= markIndex <= lastIndex}; terms never fall; what is at or below the commit index stays.
+ * <p>Invariants: {@code 0 <= markIndex <= lastIndex}; terms never decrease; committed entries are never truncated.
  */
 public final class GroupLog implements RaftLog {
     private static final int NOT_STAGED = -1;
@@ -54,7 +54,7 @@ public final class GroupLog implements RaftLog {
         this.lives = new GroupLives(groupId);
     }
 
-    /** Returns the group. */
+    /** Returns the group id. */
     public int groupId() {
         return groupId;
     }
@@ -106,9 +106,9 @@ public final class GroupLog implements RaftLog {
     }
 
     /**
-     * Points a view at an entry. One thread besides the pipeline's may call it, as the class comment says.
+     * Wraps {@code entry} around the entry at the given index. See the class comment for use from a second thread.
      *
-     * @throws IllegalStateException if the journal holds something else where the entry should be
+     * @throws IllegalStateException if the entry is not at its indexed position
      */
     @HotPath
     public void read(long at, LogEntry entry) {
@@ -125,10 +125,10 @@ public final class GroupLog implements RaftLog {
     }
 
     /**
-     * Stages an entry, which must follow the last one in index and must not fall behind it in term.
+     * Stages an entry. Its index must directly follow the last entry's, and its term must not be lower.
      *
-     * @throws io.grape.codecs.GrapeException MESSAGE_TOO_LARGE if the payload is above the limit; BACK_PRESSURE if the batch
-     *     has no room left, in which case the owner flushes and the caller tries again; nothing was staged
+     * @throws io.grape.codecs.GrapeException MESSAGE_TOO_LARGE if the payload exceeds the limit; BACK_PRESSURE if the
+     *     batch is full, in which case the caller retries after a flush. Nothing is staged in either case.
      */
     @Override
     @HotPath
@@ -178,7 +178,7 @@ public final class GroupLog implements RaftLog {
             writer.checkRoom(HARD_STATE_LENGTH);
             stagedHardState = writer.frame().stage(HARD_STATE, groupId, 0, 0, HARD_STATE_LENGTH);
         }
-        // A batch is recovered as a whole or not at all, so one record of it can hold the last state of many.
+        // Batches are recovered atomically, so one record per batch is enough and is overwritten with the latest state.
         writer.frame().putLong(stagedHardState, TERM_OFFSET, term);
         writer.frame().putLong(stagedHardState, INDEX_OFFSET, commitIndex);
         writer.frame().putInt(stagedHardState, VOTED_FOR_OFFSET, votedFor);
@@ -190,9 +190,10 @@ public final class GroupLog implements RaftLog {
     }
 
     /**
-     * Stages what is known of a node's lives.
+     * Stages a node's storage id, incarnation and state.
      *
-     * @throws io.grape.codecs.GrapeException INVALID_CONFIGURATION if a segment is too small for all that is known
+     * @throws io.grape.codecs.GrapeException INVALID_CONFIGURATION if the state records of all groups no longer fit
+     *     in a segment
      */
     @Override
     public void life(int nodeId, long diskId, long incarnation, int state) {
@@ -212,16 +213,17 @@ public final class GroupLog implements RaftLog {
         return lives.areDurable(writer.durablePosition());
     }
 
-    /** Returns the lives as written and as they are read back. */
+    /** Returns the persistent form of the incarnation table, for segment rolls and replay. */
     GroupLives groupLives() {
         return lives;
     }
 
     /**
-     * Stages a snapshot mark: the state up to an index is kept elsewhere, so the log may begin after it. If the log holds
-     * that very entry, what follows it stays; otherwise the snapshot replaces the whole log (Raft, section 7).
+     * Stages a snapshot mark, which discards the log up to and including the given index. If the log contains an
+     * entry with that index and term, later entries are retained; otherwise the snapshot replaces the whole log
+     * (Raft, section 7).
      *
-     * <p>The caller guarantees that the snapshot is durable, and that no thread reads entries up to the index any more.
+     * <p>The caller guarantees that the snapshot is durable and that no thread still reads the discarded entries.
      */
     @Override
     public void compactTo(long at, long term) {
@@ -238,8 +240,9 @@ public final class GroupLog implements RaftLog {
     }
 
     /**
-     * Tells the journal that no thread but the pipeline's reads entries up to an index any more. Entries between it and the
-     * commit index are never copied forward, so a group that does not tell pins the segments that hold its log.
+     * Declares that only the pipeline thread still reads entries up to the given index. Entries between this index
+     * and the commit index are never copied forward, so a group that does not call this method pins the segments that
+     * contain its log.
      */
     @HotPath
     public void appliedThrough(long at) {
@@ -247,22 +250,23 @@ public final class GroupLog implements RaftLog {
     }
 
     /**
-     * Returns whether the group lost records to damage. Until {@link #repaired} it must not vote, campaign or lead: it may have
-     * forgotten a vote, and entries that it acknowledged. It does take entries from a leader.
+     * Returns whether the group lost records to corruption. Until {@link #repaired} is called it must not vote,
+     * campaign or lead, because it may have lost a vote or acknowledged entries. It still accepts entries from a
+     * leader.
      */
     @Override
     public boolean isUnderRepair() {
         return current.underRepair;
     }
 
-    /** Returns the highest index that the group may have acknowledged before the damage. */
+    /** Returns the highest index that the group may have acknowledged before the corruption. */
     @Override
     public long repairThrough() {
         return current.repairThrough;
     }
 
     /**
-     * Stages that the state up to {@code through} is lost, and the log with it: it begins anew, empty and under repair. Only
+     * Records that the state up to {@code through} is lost. The log is emptied and put under repair. Must be called
      * before other threads use the journal.
      */
     public void beginRepair(long through) {
@@ -273,12 +277,13 @@ public final class GroupLog implements RaftLog {
         stageState(current.repairMark());
     }
 
-    /** Stages the end of the repair, once the commit index, as a leader told it, has reached {@link #repairThrough}. */
+    /**
+     * Stages the end of the repair. The commit index received from a leader must have reached {@link #repairThrough}.
+     */
     @Override
     public void repaired() {
         if (!current.underRepair || current.commitIndex < current.repairThrough) {
-            throw new IllegalStateException("group " + groupId + " is not repaired: commit index " + current.commitIndex
-                    + " of " + current.repairThrough);
+            throw new IllegalStateException("cannot complete repair of group " + groupId + ": commit index " + current.commitIndex + ", required " + current.repairThrough);
         }
         writer.checkRoom(GROUP_STATE_LENGTH);
         current.underRepair = false;
@@ -286,30 +291,32 @@ public final class GroupLog implements RaftLog {
         stageState(REPAIRED);
     }
 
-    /** Stages all that is known of the group. It replaces what stands before it, so a later hard state has to stand behind it. */
+    /**
+     * Stages the full group state. It supersedes earlier records, so a later hard state needs a new record after it.
+     */
     private void stageState(int repair) {
         current.stage(writer.frame(), groupId, repair);
         stagedHardState = NOT_STAGED;
         markDirty();
     }
 
-    /** Returns the hard state as last staged; as recovered, right after opening; {@code (0, -1, 0)} for a new group. */
+    /** Returns the most recently staged or recovered hard state, or {@code (0, -1, 0)} for a new group. */
     public HardState hardState() {
         return new HardState(current.term, current.votedFor, current.commitIndex);
     }
 
-    /** Returns the last index of the log that is written and not only staged: the apply thread may read up to here. */
+    /** Returns the last index that has been written, excluding staged entries. The apply thread may read up to it. */
     @HotPath
     public long writtenIndex() {
         return Math.min(current.lastIndex, firstStaged - 1);
     }
 
-    /** Returns what is known of the group as of the last flush. */
+    /** Returns the group state as of the last flush. */
     GroupState written() {
         return written;
     }
 
-    /** Returns what is known of the group, staged records included. */
+    /** Returns the group state, including staged records. */
     GroupState current() {
         return current;
     }
@@ -318,7 +325,7 @@ public final class GroupLog implements RaftLog {
         return index;
     }
 
-    /** Learns that the batch was written as a frame that begins at a position of a segment. */
+    /** Called after the batch has been written to {@code segment} as a frame starting at {@code framePosition}. */
     @HotPath
     void onFlushed(long framePosition, Segment segment) {
         int entries = 0;
@@ -339,7 +346,7 @@ public final class GroupLog implements RaftLog {
         dirty = false;
     }
 
-    /** Ends the recovery of this group: everything known of it is in the files. */
+    /** Completes recovery: marks the replayed state as written and counts the live entries of each segment. */
     void onRecovered() {
         written.set(current);
         for (long at = firstIndex(); at <= current.lastIndex; at++) {
@@ -352,7 +359,7 @@ public final class GroupLog implements RaftLog {
         }
     }
 
-    /** Learns that an entry was copied to another position, unless it was cut or replaced meanwhile. */
+    /** Updates the position of an entry that was copied forward, unless it has since been truncated or replaced. */
     @HotPath
     void move(long at, long from, long position) {
         if (!isHeld(at) || index.position(at) != from) {
@@ -363,7 +370,7 @@ public final class GroupLog implements RaftLog {
         writer.addLive(writer.segments().at(position), 1, index.length(at));
     }
 
-    /** Returns whether no other thread can be reading the entry. */
+    /** Returns whether the entry may be relocated, which requires that no other thread can be reading it. */
     @HotPath
     boolean mayMove(long at) {
         return at <= appliedIndex || at > current.commitIndex;
@@ -428,8 +435,7 @@ public final class GroupLog implements RaftLog {
     }
 
     private IllegalStateException belowCommit(long at) {
-        return new IllegalStateException("group " + groupId + ": the log cannot be cut at " + at + ", commit index "
-                + current.commitIndex + ", snapshot " + current.markIndex);
+        return new IllegalStateException("group " + groupId + ": cannot truncate committed entries from index " + at + " (commit index " + current.commitIndex + ", snapshot index " + current.markIndex + ")");
     }
 
     private IllegalStateException backwards(long term, long commitIndex) {
@@ -438,12 +444,11 @@ public final class GroupLog implements RaftLog {
     }
 
     private IllegalStateException notHeld(long at) {
-        return new IllegalStateException("group " + groupId + ": entry " + at + " is not held; the log is "
-                + firstIndex() + " to " + current.lastIndex);
+        return new IllegalStateException("group " + groupId + ": entry " + at + " is outside the log range " + firstIndex() + " to " + current.lastIndex);
     }
 
     private IllegalStateException notThere(long at, long position) {
         return new IllegalStateException(
-                "group " + groupId + ": entry " + at + " is not where it should be, at journal position " + position);
+                "group " + groupId + ": entry " + at + " not found at journal position " + position);
     }
 }

@@ -17,7 +17,7 @@ import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import org.agrona.DirectBuffer;
 
-/** What a GROUP_STATE record holds, as plain fields of the pipeline's thread. */
+/** Mutable contents of a GROUP_STATE record. Confined to the pipeline thread. */
 final class GroupState {
     long term;
     int votedFor = -1;
@@ -54,7 +54,7 @@ final class GroupState {
                 && repairThrough == other.repairThrough;
     }
 
-    /** Lets go of the whole log; what it may have acknowledged is remembered, and so are term and vote. */
+    /** Discards the whole log, keeping the term, the vote and the highest index that may have been acknowledged. */
     void forgetLog(long through) {
         repairThrough = Math.max(Math.max(repairThrough, through), Math.max(lastIndex, commitIndex));
         underRepair = true;
@@ -80,7 +80,7 @@ final class GroupState {
         return state;
     }
 
-    /** Stages a GROUP_STATE record; the frame has room for it. */
+    /** Stages a GROUP_STATE record. The caller ensures that the frame has space for it. */
     void stage(BatchFrame frame, int groupId, int repair) {
         int record = frame.stage(GROUP_STATE, groupId, term, commitIndex, GROUP_STATE_LENGTH);
         frame.putInt(record, VOTED_FOR_OFFSET, votedFor);
@@ -92,7 +92,7 @@ final class GroupState {
         frame.putLong(record, REPAIR_THROUGH_OFFSET, repairThrough);
     }
 
-    /** Returns the mark that a record of this state carries. */
+    /** Returns the value of the record's repair field for this state. */
     int repairMark() {
         return underRepair ? UNDER_REPAIR : WHOLE;
     }

@@ -18,17 +18,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The write-ahead journal of one pipeline, shared by its groups.
+ * The write-ahead log of one pipeline, shared by all of its Raft groups.
  *
- * <p>Threads: the pipeline's for everything that is not said to be another's. {@link #force} belongs to one other thread;
- * {@link #writtenPosition} and {@link #forcedPosition} may be asked by any. Staging, flushing and reading allocate nothing in
- * steady state.
+ * <p>Methods must be called on the pipeline thread unless noted otherwise. {@link #force} is called by one other
+ * thread; {@link #writtenPosition} and {@link #forcedPosition} are thread-safe. Staging, flushing and reading do not
+ * allocate in steady state.
  *
- * <p>What is staged is lost with the process; what was flushed survives the process; what was flushed before a {@link #force}
- * began survives the machine once that force returned. A batch is recovered as a whole or not at all.
+ * <p>Staged records are lost in a process crash. Flushed records survive a process crash. Records flushed before a
+ * call to {@link #force} also survive power loss once that call returns. Batches are recovered atomically.
  */
 public final class Journal implements AutoCloseable {
-    /** Longer than the time between two checkpoints under a load that fills more than four segments in it. */
+    /**
+     * How long surplus free segments are kept. Exceeds the checkpoint interval under any load that fills more than
+     * four segments per interval.
+     */
     private static final Duration IDLE_SEGMENTS_STAY = Duration.ofSeconds(30);
 
     private final JournalConfig config;
@@ -53,39 +56,41 @@ public final class Journal implements AutoCloseable {
         this.isForRepair = isForRepair;
     }
 
-    /** As {@link #open(JournalConfig, FileOps)}, on the platform's files. */
+    /** Same as {@link #open(JournalConfig, FileOps)}, using the real file system. */
     public static Journal open(JournalConfig config) {
         return open(config, new PlatformFiles());
     }
 
     /**
-     * Opens a journal, or makes it: reads all that it holds, cuts a torn tail, forces the rest.
+     * Opens or creates a journal. Replays all records, truncates a torn tail and syncs the rest.
      *
-     * @throws FaultException                      DATA_CORRUPT if what may have been acknowledged is damaged, naming segment,
-     *                                             offset and group; DISK_SPACE if there is no room for a segment; IO_FAILURE
-     * @throws io.grape.codecs.GrapeException DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED, INVALID_CONFIGURATION
+     * @throws FaultException DATA_CORRUPT, with segment, offset and group, if possibly acknowledged data is corrupt;
+     *     DISK_SPACE if there is no space for a segment; IO_FAILURE on other I/O errors
+     * @throws io.grape.codecs.GrapeException DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED or
+     *     INVALID_CONFIGURATION
      */
     public static Journal open(JournalConfig config, FileOps files) {
         return open(config, files, new Manner(false, false));
     }
 
     /**
-     * As {@link #open(JournalConfig, FileOps)}, for a member of groups that have other members: damage does not refuse the
-     * whole journal. Nothing is cut; every group that cannot be proved whole is under repair (see
-     * {@link GroupLog#isUnderRepair}), and gets what it lost from its peers.
+     * Same as {@link #open(JournalConfig, FileOps)}, but tolerates corruption. For groups that have other replicas.
+     * Corrupt data is left in place; every group that cannot be proven intact is put under repair (see
+     * {@link GroupLog#isUnderRepair}) and recovers its entries from its peers.
      *
-     * <p>A damaged header of a segment is made up for by the batches behind it, as long as one header of the journal is whole.
+     * <p>A corrupt segment header is reconstructed from the segment's batches, provided that at least one header in
+     * the journal is intact.
      *
-     * @throws FaultException DATA_CORRUPT still, if no batch proves what a damaged header said, a segment is missing, or what the disk
-     *     does not give lies behind the last batch, where nobody knows what was acknowledged
+     * @throws FaultException DATA_CORRUPT if a header cannot be reconstructed, a segment is missing, or an unreadable
+     *     region follows the last batch, so that the extent of acknowledged data is unknown
      */
     public static Journal openForRepair(JournalConfig config, FileOps files) {
         return open(config, files, new Manner(true, false));
     }
 
     /**
-     * As {@link #open(JournalConfig, FileOps)}, without a thread of its own: segments are prepared within the calls that need
-     * them. For owners that do everything on one thread, such as the simulator.
+     * Same as {@link #open(JournalConfig, FileOps)}, but prepares segments on the calling thread instead of a
+     * background thread. For single-threaded callers such as the simulator.
      */
     public static Journal openThreadless(JournalConfig config, FileOps files) {
         return open(config, files, new Manner(false, true));
@@ -110,7 +115,7 @@ public final class Journal implements AutoCloseable {
             throw new FaultException(
                     Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "the journal in " + config.directory() + " cannot be opened: " + e.getMessage(),
+                    "cannot open the journal in " + config.directory() + ": " + e.getMessage(),
                     e);
         } catch (RuntimeException e) {
             closeAfter(directory, e);
@@ -172,12 +177,15 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Returns the log of a group, made on first use. */
+    /** Returns the log of a group, creating it on first use. */
     public GroupLog group(int groupId) {
         return writer.group(groupId);
     }
 
-    /** Returns the group's term, vote and commit index: right after opening as recovered, {@code (0, -1, 0)} if it is new. */
+    /**
+     * Returns the group's term, vote and commit index as last staged or recovered, or {@code (0, -1, 0)} for a new
+     * group.
+     */
     public HardState hardState(int groupId) {
         return writer.group(groupId).hardState();
     }
@@ -189,26 +197,26 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns whether the next flush begins a segment. Whoever forces first makes sure that a later segment proves all earlier ones:
-     * damage in them is then never taken for a power cut.
+     * Returns whether the next flush starts a new segment. If the caller syncs first, the new segment proves that all
+     * earlier ones were durable, so corruption in them is never mistaken for a torn write.
      */
     @HotPath
     public boolean beginsSegment() {
         return writer.beginsSegment();
     }
 
-    /** Returns the bytes that entries may still take in this batch, record headers included. */
+    /** Returns the bytes still available for entries in this batch, including record headers. */
     @HotPath
     public int remainingBatchBytes() {
         return writer.entryRoom();
     }
 
     /**
-     * Writes all that every group staged as one batch, with one write.
+     * Writes the staged records of all groups as one batch, in a single write.
      *
-     * @return the journal position after it; what was staged is durable once {@link #forcedPosition} reaches it
-     * @throws FaultException RETRY and STORAGE_FULL if the next segment cannot be made now: what is staged stays staged, and a
-     *     later flush tries again; FAIL_NODE if the disk failed, now or earlier
+     * @return the journal position after the batch; the batch is durable once {@link #forcedPosition} reaches it
+     * @throws FaultException RETRY with STORAGE_FULL if the next segment cannot be created, in which case the records
+     *     remain staged for a later flush; FAIL_NODE if this or an earlier I/O operation failed
      */
     @HotPath
     public long flush() {
@@ -216,10 +224,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Gives back segments that no log needs, and copies entries of idle groups forward when they hold up too many. Call it
-     * once a duty cycle; each call does a bounded piece, and what it stages goes with the next flush.
+     * Recycles segments that have no live entries, and copies entries of idle groups forward when they pin too many
+     * segments. Call once per duty cycle. Each call does a bounded amount of work; the copies are written by the next
+     * flush.
      *
-     * @return work done
+     * @return the amount of work done
      */
     @HotPath
     public int maintain() {
@@ -228,17 +237,18 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns the first index from which on a log, up to one of its entries, takes at most so many bytes of the journal, with what
-     * other groups wrote between. Entries that were copied forward lie nearer, so among them it may be a later one.
+     * Returns the first index such that the entries from it through {@code to} span at most {@code journalBytes} of
+     * the journal, counting interleaved records of other groups. May return a later index if entries were copied
+     * forward.
      */
     public long firstWithin(GroupLog log, long journalBytes, long to) {
         return log.index().firstWithin(journalBytes, log.firstIndex(), to);
     }
 
     /**
-     * Returns whether a new proposal may be taken: {@code OK}, or {@code STORAGE_FULL} when the disk has no room for the next
-     * segment and half of this one is used. What is left is for hard states and for what is on its way. Clears up by itself
-     * when there is space again.
+     * Returns {@code OK} if new proposals may be accepted, or {@code STORAGE_FULL} if the disk has no space for the
+     * next segment and the current one is half full. The remainder is reserved for hard states and in-flight entries.
+     * The condition clears automatically when space is freed.
      */
     @HotPath
     public ErrorCode admission() {
@@ -247,35 +257,35 @@ public final class Journal implements AutoCloseable {
                 : ErrorCode.OK;
     }
 
-    /** Returns whether a roll would find a segment. Any thread. */
+    /** Returns whether a segment is available for the next roll. Thread-safe. */
     public SegmentPool.Supply supply() {
         return pool.supply();
     }
 
-    /** Returns the journal's counters. Any thread. */
+    /** Returns the journal's counters. Thread-safe. */
     public JournalCounters counters() {
         return writer.counters();
     }
 
-    /** Returns the position after the last byte written. Any thread. */
+    /** Returns the position after the last byte written. Thread-safe. */
     public long writtenPosition() {
         return writer.writtenPosition();
     }
 
-    /** Returns the position before which every byte is forced. Any thread. */
+    /** Returns the position before which every byte has been synced. Thread-safe. */
     public long forcedPosition() {
         return writer.forcedPosition();
     }
 
-    /** Returns whether a whole segment was written since the last force. Any thread. */
+    /** Returns whether the journal has moved to a new segment since the last sync. Thread-safe. */
     boolean hasUnforcedSegment() {
         return segments.sequenceOf(writer.forcedPosition()) < segments.sequenceOf(writer.writtenPosition() - 1);
     }
 
     /**
-     * Makes everything durable that was written before the call. One thread, not the pipeline's.
+     * Makes all preceding writes durable. Called by a single thread other than the pipeline thread.
      *
-     * @throws FaultException FAIL_NODE if it fails: the journal is then of no use any more, for any thread
+     * @throws FaultException FAIL_NODE if the sync fails, after which the journal is permanently unusable
      */
     public void force() {
         writer.force();
@@ -286,29 +296,35 @@ public final class Journal implements AutoCloseable {
         return config;
     }
 
-    /** Returns the batches that were read when the journal was opened. */
+    /** Returns the number of batches replayed when the journal was opened. */
     public long recoveredBatches() {
         return recovered.frames();
     }
 
-    /** Returns the bytes from the cut to the segment's end, if a torn tail was cut when the journal was opened; otherwise 0. */
+    /**
+     * Returns the bytes from the truncation point to the end of the segment if recovery truncated a torn tail,
+     * otherwise 0.
+     */
     public long tornBytes() {
         return recovered.tornBytes();
     }
 
-    /** Returns whether the journal was opened {@link #openForRepair for repair}: the groups have other members. */
+    /**
+     * Returns whether the journal was opened with {@link #openForRepair}, which implies that its groups have other
+     * replicas.
+     */
     public boolean isForRepair() {
         return isForRepair;
     }
 
-    /** Returns what was found damaged when the journal was opened for repair. */
+    /** Returns the corruption found when the journal was opened for repair. */
     public List<FaultException> damages() {
         return List.copyOf(recovered.damages());
     }
 
     /**
-     * Forgets what is staged and unmaps the segments. No thread may use the journal, its logs or its entries afterwards; the
-     * force thread has stopped before. Forces nothing: a clean shutdown flushes and forces first.
+     * Discards staged records and unmaps the segments. The sync thread must already have stopped, and the journal,
+     * its logs and its entries must not be used afterwards. Does not sync; a clean shutdown flushes and syncs first.
      */
     @Override
     public void close() {
@@ -319,11 +335,11 @@ public final class Journal implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new FaultException(
-                    Severity.RETRY, ErrorCode.IO_FAILURE, "closing the journal in " + config.directory(), e);
+                    Severity.RETRY, ErrorCode.IO_FAILURE, "cannot close the journal in " + config.directory(), e);
         }
     }
 
-    /** Finds frames in a file of which only a generation is guessed. */
+    /** Searches a segment file for frames whose checksums match a candidate salt. */
     private static final class FramesBySalt implements SegmentDirectory.FrameFinder {
         @Override
         public int find(Segment segment, int salt) {

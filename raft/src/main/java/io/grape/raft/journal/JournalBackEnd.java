@@ -2,11 +2,11 @@ package io.grape.raft.journal;
 
 import io.grape.raft.journal.segment.AppendBackEnd;
 
-/** How batches get into segment files. */
+/** The method used to write batches to segment files. */
 public enum JournalBackEnd {
     /** Positional writes; readers use a read-only mapping. */
     WRITE,
-    /** Stores into a writable mapping. */
+    /** Writes through a writable memory mapping. */
     MAPPED;
 
     AppendBackEnd newAppender() {

@@ -9,19 +9,19 @@ import java.nio.file.Path;
 /**
  * Configuration of one journal.
  *
- * @param directory where its segments lie; nothing else may
- * @param nodeId owner, checked against what the segments say
- * @param pipelineId owner within the node, checked likewise
- * @param segmentBytes bytes of a segment file; a power of two, fixed when the journal is made
- * @param maxBatchBytes bytes of the longest batch frame; at most what a segment holds
- * @param maxEntryBytes bytes of the longest payload of an entry; at most what a batch holds
+ * @param directory segment directory; must contain nothing else
+ * @param nodeId owning node, checked against the segment headers
+ * @param pipelineId owning pipeline, checked against the segment headers
+ * @param segmentBytes segment file size; a power of two, fixed when the journal is created
+ * @param maxBatchBytes maximum size of a batch frame; must fit in a segment
+ * @param maxEntryBytes maximum size of an entry payload; must fit in a batch
  * @param backEnd how batches are written
- * @param syncPolicy what replies wait for
- * @param asyncForceNs nanoseconds between forces under {@link SyncPolicy#ASYNC}
- * @param minFreeBytes bytes that must stay free on the volume when a segment is made
- * @param salt a random number, another at each opening: salts the checksums of a new journal, and marks the batches of this
- *     opening
- * @param maxAmplification bytes of segments to keep for one byte that a log needs, before entries are copied forward
+ * @param syncPolicy when writes may be acknowledged
+ * @param asyncForceNs interval between syncs under {@link SyncPolicy#ASYNC}
+ * @param minFreeBytes free space that must remain on the volume when a segment is created
+ * @param salt random number that differs on every open; salts the checksums of a new journal and identifies the
+ *     batches written since this open
+ * @param maxAmplification ratio of segment bytes to live bytes above which entries are copied forward
  */
 public record JournalConfig(
         Path directory,
@@ -37,10 +37,10 @@ public record JournalConfig(
         int salt,
         int maxAmplification) {
 
-    /** Smallest segment. */
+    /** Minimum segment size. */
     public static final int MIN_SEGMENT_BYTES = 1 << 12;
 
-    /** Largest segment. */
+    /** Maximum segment size. */
     public static final int MAX_SEGMENT_BYTES = 1 << 30;
 
     public JournalConfig {
@@ -55,12 +55,15 @@ public record JournalConfig(
         require(
                 maxEntryBytes >= 0 && maxEntryBytes <= maxBatchBytes - entryOverhead(),
                 "journal.maxEntryBytes " + maxEntryBytes + " does not fit into a batch of " + maxBatchBytes);
-        require(asyncForceNs > 0, "journal.asyncForceNs must be positive, not " + asyncForceNs);
+        require(asyncForceNs > 0, "journal.asyncSyncIntervalNs must be positive, not " + asyncForceNs);
         require(maxAmplification >= 2, "journal.maxAmplification must be at least 2, not " + maxAmplification);
         require(minFreeBytes >= 0, "journal.minFreeBytes must not be negative: " + minFreeBytes);
     }
 
-    /** Returns the defaults: 64 MiB segments, batches up to 16 MiB, entries up to 4 MiB, positional writes, force. */
+    /**
+     * Returns the defaults: 64 MiB segments, batches up to 16 MiB, entries up to 4 MiB, positional writes and
+     * {@link SyncPolicy#FORCE}.
+     */
     public static JournalConfig defaults(Path directory, int nodeId, int pipelineId) {
         return new JournalConfig(
                 directory,
@@ -77,7 +80,7 @@ public record JournalConfig(
                 4);
     }
 
-    /** Returns a copy with other sizes. */
+    /** Returns a copy with the given sizes. */
     public JournalConfig withSizes(int newSegmentBytes, int newMaxBatchBytes, int newMaxEntryBytes) {
         return new JournalConfig(
                 directory,
@@ -94,7 +97,7 @@ public record JournalConfig(
                 maxAmplification);
     }
 
-    /** Returns a copy with another back end. */
+    /** Returns a copy with the given back end. */
     public JournalConfig withBackEnd(JournalBackEnd newBackEnd) {
         return new JournalConfig(
                 directory,
@@ -111,7 +114,7 @@ public record JournalConfig(
                 maxAmplification);
     }
 
-    /** Returns a copy with another sync policy. */
+    /** Returns a copy with the given sync policy. */
     public JournalConfig withSyncPolicy(SyncPolicy newSyncPolicy, long newAsyncForceNs) {
         return new JournalConfig(
                 directory,
@@ -128,7 +131,7 @@ public record JournalConfig(
                 maxAmplification);
     }
 
-    /** Returns a copy that keeps another number of bytes free, with another salt for a new journal. */
+    /** Returns a copy with the given minimum free space and salt. */
     public JournalConfig withMinFreeAndSalt(long newMinFreeBytes, int newSalt) {
         return new JournalConfig(
                 directory,
@@ -145,7 +148,7 @@ public record JournalConfig(
                 maxAmplification);
     }
 
-    /** Returns a copy with another bound on amplification. */
+    /** Returns a copy with the given space amplification limit. */
     public JournalConfig withMaxAmplification(int newMaxAmplification) {
         return new JournalConfig(
                 directory,
@@ -162,7 +165,7 @@ public record JournalConfig(
                 newMaxAmplification);
     }
 
-    /** Bytes that a batch of one entry needs besides the payload: frame, record header, padding, one hard state. */
+    /** Returns the overhead of a single-entry batch: frame, record header, padding and one hard state. */
     private static int entryOverhead() {
         return RecordDescriptor.FRAME_OVERHEAD
                 + RecordDescriptor.HEADER_LENGTH

@@ -1,7 +1,8 @@
 package io.grape.raft.journal;
 
 /**
- * What a journal counted since it was opened. Written by the pipeline's thread; another may read a value a little old.
+ * Journal statistics since it was opened. Written by the pipeline thread; other threads may read slightly stale
+ * values.
  */
 public final class JournalCounters {
     private volatile long batches;
@@ -12,27 +13,27 @@ public final class JournalCounters {
     private volatile long movedBytes;
     private volatile long recycledSegments;
 
-    /** Returns the batches flushed. */
+    /** Returns the number of batches flushed. */
     public long batches() {
         return batches;
     }
 
-    /** Returns the bytes of those batches, frames included. */
+    /** Returns the total size of the flushed batches, including framing. */
     public long writtenBytes() {
         return writtenBytes;
     }
 
-    /** Returns the bytes of records that hold entries which some log still needs. */
+    /** Returns the total size of the entry records that are still part of a log. */
     public long liveBytes() {
         return liveBytes;
     }
 
-    /** Returns the bytes of the segments that are part of the journal. */
+    /** Returns the total size of the segments in use. */
     public long journalBytes() {
         return journalBytes;
     }
 
-    /** Returns those segments. */
+    /** Returns the number of segments in use. */
     public long segments() {
         return segments;
     }
@@ -42,35 +43,35 @@ public final class JournalCounters {
         return movedBytes;
     }
 
-    /** Returns the segments that were given back. */
+    /** Returns the number of segments recycled. */
     public long recycledSegments() {
         return recycledSegments;
     }
 
-    /** Returns how many bytes of segments the journal keeps for one byte that some log needs. */
+    /** Returns the ratio of segment bytes to live bytes. */
     public double spaceAmplification() {
         return (double) journalBytes / Math.max(1, liveBytes);
     }
 
-    /** Returns how many bytes were written for one byte that a group staged: above 1 by what was copied forward. */
+    /** Returns the ratio of bytes written to bytes staged by groups. Exceeds 1 when entries are copied forward. */
     public double writeAmplification() {
         long moved = movedBytes;
         long written = writtenBytes;
         return written == moved ? 1 : (double) written / (written - moved);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countBatch(long bytes) {
         batches++;
         writtenBytes += bytes;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countMoved(long bytes) {
         movedBytes += bytes;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countRecycled() {
         recycledSegments++;
     }

@@ -22,9 +22,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a journal without changing a byte of it; needs no configuration and never throws on what the files hold.
+ * Inspects a journal without modifying it. Needs no configuration, and reports invalid content instead of throwing.
  *
- * <p>Any thread. The journal may be open elsewhere; then its end is a moment's view.
+ * <p>May be called from any thread. If the journal is open elsewhere, the reported tail may already be out of date.
  */
 public final class JournalInspector {
     private static final int REPLAY_BATCH_BYTES = 1024;
@@ -41,13 +41,13 @@ public final class JournalInspector {
         this.files = files;
     }
 
-    /** As {@link #inspect(Path, FileOps)}, on the platform's files. */
+    /** Same as {@link #inspect(Path, FileOps)}, using the real file system. */
     public static JournalReport inspect(Path directory) throws IOException {
         return inspect(directory, new PlatformFiles());
     }
 
     /**
-     * Reads all segment files of a directory, checks every checksum, and judges the whole as opening it would.
+     * Reads all segment files in a directory, verifies every checksum, and applies the same validation as recovery.
      *
      * @throws IOException if the directory or a file cannot be read
      */
@@ -97,12 +97,11 @@ public final class JournalInspector {
             boolean blank = segment.buffer().getLong(SegmentDescriptor.MAGIC_OFFSET) == 0;
             reports.add(report(path, blank ? FileState.UNFINISHED : FileState.DAMAGED, null, length));
             if (!blank) {
-                damage("journal segment " + path + " has a damaged header at offset 0");
+                damage("journal segment " + path + " has a corrupt header at offset 0");
             }
         } else if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
             reports.add(report(path, FileState.DAMAGED, header, length));
-            damage("journal segment " + path + " has format version " + header.formatVersion()
-                    + ", which cannot be read here");
+            damage("journal segment " + path + " has format version " + header.formatVersion() + ", which this version of Grape does not support");
         } else if (header.sequence() == SegmentDescriptor.FREE) {
             reports.add(report(path, FileState.FREE, header, length));
         } else if (header.segmentLength() != length) {
@@ -115,7 +114,7 @@ public final class JournalInspector {
         }
     }
 
-    /** Reads every frame of one segment, whatever the others hold, and goes on behind damage. */
+    /** Reads every frame of one segment independently of the others, skipping corrupt regions. */
     private SegmentFile walk(Segment segment, Header header) {
         FrameReader reader = new FrameReader(segment.mapping(), segment.length(), segment.salt());
         long batches = 0;
@@ -131,8 +130,7 @@ public final class JournalInspector {
                 end = next;
                 int damaged = reader.firstDamagedRecord(offset);
                 if (damaged != FrameReader.NULL_OFFSET) {
-                    damage("journal segment " + segment.path() + " holds a record at offset " + damaged
-                            + " that fails its own check inside of a batch that passes");
+                    damage("journal segment " + segment.path() + " has a record at offset " + damaged + " that fails its checksum although the batch checksum is valid");
                 }
             }
             offset = reader.nextBatchHeader(next);
@@ -158,7 +156,7 @@ public final class JournalInspector {
         Header first = live.getFirst().header();
         int segmentBytes = live.getFirst().segment().length();
         if (Integer.bitCount(segmentBytes) != 1 || segmentBytes < JournalConfig.MIN_SEGMENT_BYTES) {
-            damage("the segments in " + directory + " have the impossible length " + segmentBytes);
+            damage("the segments in " + directory + " have invalid length " + segmentBytes);
             return groups;
         }
         JournalConfig config = JournalConfig.defaults(directory, first.nodeId(), first.pipelineId())
@@ -170,9 +168,7 @@ public final class JournalInspector {
                 Segment last = live.get(end.last()).segment();
                 problems.add(new Problem(
                         JournalReport.Severity.TORN,
-                        "journal segment " + last.path() + " (sequence " + last.sequence()
-                                + ") ends with a torn batch at offset " + end.offset()
-                                + "; it is cut when the journal is opened"));
+                        "journal segment " + last.path() + " (sequence " + last.sequence() + ") ends with a torn batch at offset " + end.offset() + "; it will be truncated when the journal is opened"));
             }
         } catch (GrapeException e) {
             damage(String.valueOf(e.getMessage()));

@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what must be done to the files before a journal goes on: cuts what {@link JournalScan} calls torn, and forces the rest.
+ * Prepares an existing journal for writing: truncates the torn tail found by {@link JournalScan} and syncs the rest.
  *
- * <p>Thread: the one that opens the journal.
+ * <p>Confined to the thread that opens the journal.
  */
 final class JournalRecovery {
     private static final int ZEROS_BYTES = 1 << 16;
@@ -28,15 +28,16 @@ final class JournalRecovery {
     private final boolean goOnBehindDamage;
 
     /**
-     * Where writing goes on.
+     * The point at which writing resumes.
      *
-     * @param segment     the last segment, or null in an empty journal
-     * @param offset      where its next frame goes; its end if it is of an older format, in which nothing more is written
+     * @param segment the last segment, or null if the journal is empty
+     * @param offset offset of the next frame, or the segment length if the segment has an older format and must not
+     *     be appended to
      * @param nextOrdinal ordinal of the next batch
-     * @param journalSalt the journal's own salt
-     * @param frames      batches read
-     * @param tornBytes   bytes from the cut to the end of the segment; 0 if nothing was torn
-     * @param damages     what was found damaged; the journal then goes on in a segment of its own
+     * @param journalSalt the journal's checksum salt
+     * @param frames number of batches read
+     * @param tornBytes bytes from the truncation point to the end of the segment; 0 if the tail was intact
+     * @param damages corruption found; if there is any, writing resumes in a new segment
      */
     record Tail(
             @Nullable Segment segment,
@@ -48,10 +49,10 @@ final class JournalRecovery {
             List<FaultException> damages) {}
 
     /**
-     * @param config of the journal
-     * @param directory holds its segments, and what was mended of their headers
-     * @param replay takes the records
-     * @param goOnBehindDamage whether damage puts the groups under repair instead of being thrown
+     * @param config journal configuration
+     * @param directory the loaded segments, including any with reconstructed headers
+     * @param replay receives the records
+     * @param goOnBehindDamage whether corruption puts the groups under repair instead of failing recovery
      */
     JournalRecovery(JournalConfig config, SegmentDirectory directory, RecordReplay replay, boolean goOnBehindDamage) {
         this.goOnBehindDamage = goOnBehindDamage;
@@ -62,7 +63,7 @@ final class JournalRecovery {
         this.backEnd = config.backEnd().newAppender();
     }
 
-    /** Reads everything; cuts what is torn; makes what remains durable. */
+    /** Replays the journal, truncates a torn tail and makes the remainder durable. */
     Tail recover() throws IOException {
         if (live.isEmpty()) {
             return new Tail(null, 0, 0, config.salt(), 0, 0, List.of());
@@ -76,14 +77,13 @@ final class JournalRecovery {
         for (Live kept : live.subList(0, end.last() + 1)) {
             int length = kept.segment().length();
             rewrite(kept, end.forced(), kept.segment() == last ? end.offset() : length);
-            // A killed process leaves its last writes in the page cache: nobody may act on them before they are
-            // durable.
+            // A killed process leaves its last writes in the page cache. They must be durable before they are used.
             backEnd.force(kept.segment(), 0, length);
         }
         int journalSalt = SegmentDescriptor.journalSaltOf(live.getFirst().header());
         List<FaultException> damages = new ArrayList<>(directory.damages());
         damages.addAll(scan.damages());
-        // Frames of this version in a segment of an older one would be damage to a program that knows only that.
+        // Do not append to a segment of an older format: an older release would treat the new frames as corruption.
         int goesOn = live.get(end.last()).header().formatVersion() < SegmentDescriptor.FORMAT_VERSION
                 ? last.length()
                 : end.offset();
@@ -91,9 +91,9 @@ final class JournalRecovery {
     }
 
     /**
-     * Writes again what no batch proves to be on disk. A process whose force failed leaves pages that the system takes for
-     * clean: they are read back from memory, no force writes them any more, and a power cut would take away what was
-     * acknowledged since (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
+     * Rewrites the data that no batch header proves to be synced. After a failed fsync the kernel marks the pages
+     * clean, so they remain readable from the page cache but no later fsync writes them. A power failure would then
+     * lose writes acknowledged since (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
      */
     private void rewrite(Live kept, long forced, int end) throws IOException {
         int from = (int) Math.max(0, forced - kept.header().basePosition());
@@ -105,7 +105,7 @@ final class JournalRecovery {
         }
     }
 
-    /** Makes sure that nothing of a torn tail can be taken for a later batch. */
+    /** Zeroes a torn tail so that its remains cannot be mistaken for a later batch. */
     private void cut(Segment segment, int end) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
         for (int at = end; at < segment.length(); at += zeros.capacity()) {

@@ -5,40 +5,40 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What {@link JournalInspector} found in a journal's directory.
+ * The result of running {@link JournalInspector} on a journal directory.
  *
- * @param directory where
- * @param segments  its files, those of the journal first and by rising sequence
- * @param groups    the groups as recovery would find them; those before the damage if there is some
- * @param problems  what is wrong; empty if the journal is whole
+ * @param directory the inspected directory
+ * @param segments the segment files, live segments first in ascending sequence order
+ * @param groups group states as recovery would find them, up to the first corruption
+ * @param problems problems found; empty if the journal is intact
  */
 public record JournalReport(Path directory, List<SegmentFile> segments, List<Group> groups, List<Problem> problems) {
 
-    /** What a file holds. */
+    /** The state of a segment file. */
     public enum FileState {
-        /** A part of the journal. */
+        /** In use by the journal. */
         LIVE,
-        /** Nothing; it waits to be used. */
+        /** Preallocated and available for use. */
         FREE,
-        /** Nothing; it was never finished. */
+        /** Unused, because its preallocation did not complete. */
         UNFINISHED,
-        /** Its header cannot be read. */
+        /** Unreadable, or its header is invalid. */
         DAMAGED
     }
 
     /**
-     * One segment file.
+     * Summary of one segment file.
      *
-     * @param path         the file
-     * @param state        what it holds
-     * @param sequence     place in the journal, or -1
-     * @param nodeId       owner, or -1
-     * @param pipelineId   owner within the node, or -1
-     * @param firstOrdinal ordinal of its first batch
-     * @param batches      intact batches in it
-     * @param records      records in those batches
-     * @param usedBytes    bytes up to the end of the last intact batch
-     * @param lengthBytes  bytes of the file
+     * @param path the file
+     * @param state the file's state
+     * @param sequence sequence number in the journal, or -1
+     * @param nodeId owning node, or -1
+     * @param pipelineId owning pipeline, or -1
+     * @param firstOrdinal ordinal of the first batch
+     * @param batches number of intact batches
+     * @param records number of records in those batches
+     * @param usedBytes offset of the end of the last intact batch
+     * @param lengthBytes file size
      */
     public record SegmentFile(
             Path path,
@@ -53,32 +53,32 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
             long lengthBytes) {}
 
     /**
-     * One group.
+     * Recovered state of one group.
      *
-     * @param groupId     group
-     * @param firstIndex  first entry held
-     * @param lastIndex   last entry held
-     * @param lastTerm    its term
-     * @param term        current term
-     * @param votedFor    vote in it, or -1
-     * @param commitIndex commit index as last recorded
+     * @param groupId group id
+     * @param firstIndex index of the first entry
+     * @param lastIndex index of the last entry
+     * @param lastTerm term of the last entry
+     * @param term current term
+     * @param votedFor node voted for in the current term, or -1
+     * @param commitIndex last recorded commit index
      */
     public record Group(
             int groupId, long firstIndex, long lastIndex, long lastTerm, long term, int votedFor, long commitIndex) {}
 
     /**
-     * Something wrong.
+     * A problem found in the journal.
      *
-     * @param severity whether the journal opens all the same
-     * @param text     for people: file, offset, group, what was expected and found
+     * @param severity whether the journal can still be opened
+     * @param text human-readable description with file, offset, group, and expected and actual values
      */
     public record Problem(Severity severity, String text) {}
 
-    /** How bad a problem is. */
+    /** The severity of a problem. */
     public enum Severity {
-        /** A torn tail: it is cut when the journal is opened, and nothing acknowledged is in it. */
+        /** A torn tail. It contains no acknowledged data and is truncated when the journal is opened. */
         TORN,
-        /** Damage: the journal does not open. */
+        /** Corruption that prevents the journal from opening. */
         DAMAGE
     }
 

@@ -12,13 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a journal from its oldest segment to its end, and tells a torn tail from damage. Changes nothing.
+ * Reads a journal from its oldest segment to its end and distinguishes a torn tail from corruption. Read-only.
  *
- * <p>Batches carry consecutive ordinals. Where the chain breaks, the tail counts as torn only if nothing good follows: an
- * intact later frame that waited for the force of the one in front of it, or a later batch header which says that the place was
- * forced, proves that acknowledged data may be damaged (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+ * <p>Batches carry consecutive ordinals. A break in the sequence is a torn tail unless later data proves that the
+ * location had been synced: either an intact frame that was written only after its predecessor was synced, or a batch
+ * header whose synced position is past the break. In that case acknowledged data may be corrupt (Alagappan et al.,
+ * "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
  *
- * <p>Thread: the one that opens or inspects the journal.
+ * <p>Confined to the thread that opens or inspects the journal.
  */
 final class JournalScan {
     private final List<Live> live;
@@ -30,21 +31,21 @@ final class JournalScan {
     private long forced;
 
     /**
-     * Where the journal ends.
+     * The end of the journal.
      *
-     * @param last        place of its last segment in the list
-     * @param offset      where in it the next frame would begin
+     * @param last list index of the last segment
+     * @param offset offset of the next frame in that segment
      * @param nextOrdinal ordinal of the next batch
-     * @param frames      batches read
-     * @param tornBytes   bytes from the end of what is good to the end of the segment, if a torn tail follows; otherwise 0
-     * @param forced      position before which a batch says that everything was forced
+     * @param frames number of batches read
+     * @param tornBytes bytes from the end of valid data to the end of the segment if the tail is torn, otherwise 0
+     * @param forced highest synced position recorded in a batch header
      */
     record End(int last, int offset, long nextOrdinal, long frames, long tornBytes, long forced) {}
 
     /**
-     * @param live   the segments by rising sequence; a gap is judged like a torn tail
-     * @param replay takes the records
-     * @param goOnBehindDamage whether damage puts the groups under repair instead of being thrown
+     * @param live segments in ascending sequence order; a gap is classified like any other break
+     * @param replay receives the records
+     * @param goOnBehindDamage whether corruption puts the groups under repair instead of failing the scan
      */
     JournalScan(List<Live> live, RecordReplay replay, boolean goOnBehindDamage) {
         this.live = live;
@@ -52,15 +53,15 @@ final class JournalScan {
         this.goOnBehindDamage = goOnBehindDamage;
     }
 
-    /** Returns what was found damaged on the way. */
+    /** Returns the corruption found by the scan. */
     List<FaultException> damages() {
         return damages;
     }
 
     /**
-     * Reads everything; there is at least one segment.
+     * Scans the whole journal, which must have at least one segment.
      *
-     * @throws FaultException DATA_CORRUPT, naming segment, offset and group
+     * @throws FaultException DATA_CORRUPT, with segment, offset and group
      */
     End scan() {
         nextOrdinal = live.getFirst().header().firstOrdinal();
@@ -98,7 +99,10 @@ final class JournalScan {
         return new End(last, end, nextOrdinal, frames, tornBytes, forced);
     }
 
-    /** Returns the next intact frame that may follow what was read, or {@link FrameReader#NULL_OFFSET}. */
+    /**
+     * Returns the offset of the next intact frame with at least the expected ordinal, or
+     * {@link FrameReader#NULL_OFFSET}.
+     */
     private int nextFrame(FrameReader reader, int from) {
         int found = reader.nextBatchHeader(from);
         while (found != FrameReader.NULL_OFFSET && !(reader.isFrame(found) && reader.ordinal(found) >= nextOrdinal)) {
@@ -139,7 +143,10 @@ final class JournalScan {
                 && reader.nextBatchHeader(end) == FrameReader.NULL_OFFSET;
     }
 
-    /** Returns the bytes of the torn tail that begins at {@code end} of segment {@code i}, or refuses to call it torn. */
+    /**
+     * Returns the length of the torn tail at offset {@code end} of segment {@code i}, or reports corruption if that
+     * location had been synced.
+     */
     private long judgeEnd(int i, int end, FrameReader reader) {
         long damaged = positionOf(i, end);
         boolean torn = reader.isBatchHeader(end) || i + 1 < live.size();
@@ -158,9 +165,8 @@ final class JournalScan {
                 found = candidate.nextBatchHeader(found + RecordDescriptor.ALIGNMENT);
             }
         }
-        // Without a batch header of this generation these are zeros, stale bytes, or a header that never got whole: the
-        // next
-        // batch overwrites it.
+        // With no batch header of this generation, the rest is zeros, stale data or a partial header. The next batch
+        // overwrites it.
         return torn ? segmentOf(i).length() - end : 0;
     }
 
@@ -178,41 +184,27 @@ final class JournalScan {
             int found = reader.firstDamagedRecord(end);
             record = found == FrameReader.NULL_OFFSET ? end : found;
         }
-        String what = "no room for a record";
+        String what = "too few bytes for a record";
         if (record <= segmentOf(i).length() - RecordDescriptor.HEADER_LENGTH) {
             int type = RecordDescriptor.recordType(reader.buffer(), record);
-            what = "a damaged " + RecordDescriptor.nameOf(type)
-                    + (type == RecordDescriptor.BATCH_HEADER || type == RecordDescriptor.BATCH_TRAILER
-                            ? " of all groups of the batch"
-                            : " of group " + RecordDescriptor.groupId(reader.buffer(), record)
-                                    + ", if its header can be believed");
+            what = "a corrupt " + RecordDescriptor.nameOf(type) + (type == RecordDescriptor.BATCH_HEADER || type == RecordDescriptor.BATCH_TRAILER ? " affecting all groups in the batch" : " of group " + RecordDescriptor.groupId(reader.buffer(), record) + " (according to its unverified header)");
         }
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                "journal segment " + segmentOf(i).path() + " (sequence "
-                        + segmentOf(i).sequence()
-                        + ") is damaged at offset " + record + ": expected batch " + nextOrdinal + " at offset " + end
-                        + ", found " + what + ", while position " + later
-                        + (forced ? " says that the place was forced" : " holds an intact later batch")
-                        + (segmentOf(i).unreadableEnd() > end ? "; the disk does not give all of the file" : "")
-                        + ". Acknowledged entries of any group may be in it, so nothing was cut: restore this node's data"
-                        + " from its peers or from a backup",
+                "journal segment " + segmentOf(i).path() + " (sequence " + segmentOf(i).sequence() + ") is corrupt at offset " + record + ": expected batch " + nextOrdinal + " at offset " + end + ", found " + what + ", but position " + later + (forced ? " records that this offset was synced" : " contains an intact later batch") + (segmentOf(i).unreadableEnd() > end ? "; part of the file is unreadable" : "") + ". Acknowledged entries of any group may be affected, so nothing was truncated:" + " restore this node's data from its peers or from a backup",
                 null);
     }
 
-    /** Nothing behind tells how far the log went: to go on could be to forget what was acknowledged. */
+    /**
+     * Creates the error for an unreadable tail. The end of the log is unknown, so continuing could lose acknowledged
+     * entries.
+     */
     private FaultException unreadableTail(int i, int end) {
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                "journal segment " + segmentOf(i).path() + " (sequence "
-                        + segmentOf(i).sequence() + ") cannot be read behind offset " + end + ", where batch "
-                        + nextOrdinal
-                        + " would begin: the disk does not give bytes before offset "
-                        + segmentOf(i).unreadableEnd()
-                        + ". Acknowledged entries of any group may be there, and nothing behind tells which: let this node be"
-                        + " replaced by one with an empty directory on another disk, or restore a backup",
+                "journal segment " + segmentOf(i).path() + " (sequence " + segmentOf(i).sequence() + ") cannot be read after offset " + end + ", where batch " + nextOrdinal + " would start: read errors extend to offset " + segmentOf(i).unreadableEnd() + ". Acknowledged entries of any group may be lost. Replace this node with one that has" + " an empty data directory on another disk, or restore a backup",
                 null);
     }
 

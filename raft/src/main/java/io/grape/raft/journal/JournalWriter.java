@@ -26,9 +26,11 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what the groups staged into one frame, one write, and the next segment when this one is full.
+ * Writes the staged records of all groups as one frame in a single write, rolling to a new segment when the current
+ * one is full.
  *
- * <p>Thread: the pipeline's; only {@link #writtenPosition()} and {@link #forcedPosition()} are for any thread.
+ * <p>Confined to the pipeline thread unless noted; {@link #writtenPosition()} and {@link #forcedPosition()} are
+ * thread-safe.
  */
 final class JournalWriter {
     private final JournalConfig config;
@@ -47,7 +49,7 @@ final class JournalWriter {
     private int offset;
     private long nextOrdinal;
     private int journalSalt;
-    /** Where the last frame ends that was written since the start; at first, up to where everything is forced. */
+    /** End position of the last frame written since startup. Initially the synced position. */
     private long lastFrameEnd;
 
     private volatile long writtenPosition;
@@ -62,7 +64,7 @@ final class JournalWriter {
         this.journalSalt = config.salt();
     }
 
-    /** Begins where recovery ended, or with the first segment of a new journal. */
+    /** Resumes writing where recovery ended, or starts the first segment of a new journal. */
     void start(SegmentPool segmentPool, JournalRecovery.Tail tail) {
         pool = segmentPool;
         recycler = new SegmentRecycler(config, this, segments, segmentPool, counters);
@@ -78,11 +80,11 @@ final class JournalWriter {
             offset = tail.offset();
             journalSalt = tail.journalSalt();
             if (offset == SegmentDescriptor.HEADER_LENGTH && segment.sequence() > 0) {
-                // The roll that began this segment was torn: what it promises to later recoveries is written again.
+                // The roll to this segment was torn. Rewrite the group states that later recoveries depend on.
                 writeGroupStates(segment);
             }
             if (!tail.damages().isEmpty()) {
-                // What the groups lost is on record before anything else is, and the damage stays as it was found.
+                // Roll so that the groups' repair state is recorded first and the corrupt segment is left untouched.
                 roll();
             }
         }
@@ -114,14 +116,16 @@ final class JournalWriter {
         return added;
     }
 
-    /** Refuses groups, or lives of their nodes, of which all that is known would not fit beside a batch in one segment. */
+    /**
+     * Rejects a new group or incarnation record if all state records and a full batch would no longer fit in one
+     * segment.
+     */
     void checkRoomForStates(int moreBytes) {
         int needed = SegmentDescriptor.HEADER_LENGTH + statesLength() + moreBytes + config.maxBatchBytes();
         if (needed > config.segmentBytes()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "journal.segmentBytes " + config.segmentBytes() + " is too small for " + (groups.size() + 1)
-                            + " groups beside batches of " + config.maxBatchBytes() + " bytes");
+                    "journal.segmentBytes " + config.segmentBytes() + " is too small for " + (groups.size() + 1) + " groups plus a batch of " + config.maxBatchBytes() + " bytes");
         }
     }
 
@@ -133,7 +137,7 @@ final class JournalWriter {
         return length;
     }
 
-    /** Refuses an entry that is too long, or for which the batch has no room beside each group's hard state. */
+    /** Rejects an entry that is too large, or that would leave no space in the batch for every group's hard state. */
     @HotPath
     void checkRoomForEntry(int length) {
         poison.check();
@@ -145,13 +149,13 @@ final class JournalWriter {
         }
     }
 
-    /** Returns the bytes that entries may still take in this batch, headers included. */
+    /** Returns the bytes still available for entries in this batch, including headers. */
     @HotPath
     int entryRoom() {
         return frame.remaining() - groups.size() * align(HARD_STATE_LENGTH);
     }
 
-    /** Refuses a record other than an entry for which the batch has no room. */
+    /** Rejects a non-entry record that does not fit in the batch. */
     @HotPath
     void checkRoom(int recordLength) {
         poison.check();
@@ -195,27 +199,27 @@ final class JournalWriter {
         return position;
     }
 
-    /** Returns whether what is staged has no room in this segment any more. */
+    /** Returns whether the staged batch does not fit in the current segment. */
     @HotPath
     boolean beginsSegment() {
         return frame.frameLength() > config.segmentBytes() - offset;
     }
 
-    /** Gives back what no log needs, in bounded pieces. */
+    /** Performs a bounded amount of segment recycling. */
     @HotPath
     int maintain() {
         poison.check();
         return recycler == null ? 0 : recycler.doWork();
     }
 
-    /** Counts entries that came to or went from a segment. */
+    /** Adjusts a segment's live entry and byte counts. The deltas may be negative. */
     @HotPath
     void addLive(Segment target, int entries, long bytes) {
         target.addLive(entries, bytes);
         liveBytes += bytes;
     }
 
-    /** Returns the bytes of records that hold entries which some log needs. */
+    /** Returns the total size of the entry records that are still part of a log. */
     long liveBytes() {
         return liveBytes;
     }
@@ -246,12 +250,12 @@ final class JournalWriter {
         return forcedPosition;
     }
 
-    /** Returns the position before which everything is as durable as the sync policy asks. */
+    /** Returns the position before which all data is as durable as the sync policy requires. */
     long durablePosition() {
         return config.syncPolicy() == SyncPolicy.FORCE ? forcedPosition : writtenPosition;
     }
 
-    /** Makes what was written before the call durable. Thread: the one that forces. */
+    /** Makes all preceding writes durable. Called on the sync thread. */
     void force() {
         poison.check();
         long to = writtenPosition;
@@ -267,7 +271,7 @@ final class JournalWriter {
             try {
                 backEnd.force(forced, begin, end);
             } catch (IOException e) {
-                throw poison.strike("forcing journal segment " + forced.path() + " failed; the node must stop", e);
+                throw poison.strike("syncing journal segment " + forced.path() + " failed; the node must stop", e);
             }
         }
         forcedPosition = to;
@@ -303,7 +307,10 @@ final class JournalWriter {
         return next;
     }
 
-    /** Begins a segment with all that is known of the groups, so that no earlier segment is needed to know it. */
+    /**
+     * Writes the state of every group at the start of a segment, so that recovering it does not depend on earlier
+     * segments.
+     */
     private void writeGroupStates(Segment target) {
         if (groups.isEmpty()) {
             return;
@@ -317,8 +324,9 @@ final class JournalWriter {
     }
 
     /**
-     * Writes the next frame. One that is written before the frame in front of it is forced says so: a power cut may keep it and tear that
-     * one. Any other proves by being there that what stands in front of it was whole.
+     * Writes the next frame. A frame written before its predecessor is synced is flagged, because a power failure may
+     * persist it and tear the predecessor. The presence of an unflagged frame proves that all earlier data was
+     * durable.
      */
     @HotPath
     private void writeFrame(Segment target, BatchFrame source) {
@@ -336,8 +344,9 @@ final class JournalWriter {
     }
 
     /**
-     * Returns the bytes behind a frame in its last page, if no frame has been in that page. They are written with it: before the system changes a part of
-     * a page that it no longer has in memory it reads the rest, and this thread would wait for the disk (docs/adr/0103).
+     * Returns the padding from the end of a frame to the end of its last page, or 0 if an earlier frame already
+     * touched that page. Writing the whole page avoids a blocking read-modify-write when the page is not in the page
+     * cache.
      */
     @HotPath
     private int restOfNewPage(int end) {
@@ -374,13 +383,12 @@ final class JournalWriter {
     private GrapeException tooLong(int length) {
         return new GrapeException(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "an entry of " + length + " bytes is above journal.maxEntryBytes " + config.maxEntryBytes());
+                "entry of " + length + " bytes exceeds journal.maxEntryBytes " + config.maxEntryBytes());
     }
 
     private GrapeException full(int length) {
         return new GrapeException(
                 ErrorCode.BACK_PRESSURE,
-                "the journal's batch has no room for " + length + " more bytes; " + frame.frameLength()
-                        + " of journal.maxBatchBytes " + config.maxBatchBytes() + " are staged: flush first");
+                "journal batch has no space for " + length + " more bytes (" + frame.frameLength() + " staged, journal.maxBatchBytes is " + config.maxBatchBytes() + "); flush first");
     }
 }

@@ -6,10 +6,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A view of one log entry in the mapped journal; it copies nothing and is used again for the next entry.
+ * A reusable, zero-copy view of one log entry in the mapped journal.
  *
- * <p>Belongs to one thread. The payload may be read until the next {@link GroupLog#read} with this object, and for no longer
- * than the entry is part of the log: not after the group was compacted past it, nor after the journal was closed.
+ * <p>Not thread-safe. The payload is valid until this object is next passed to {@link GroupLog#read}, the log is
+ * compacted past the entry, or the journal is closed.
  */
 public final class LogEntry {
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
@@ -43,7 +43,7 @@ public final class LogEntry {
         return entryType;
     }
 
-    /** Returns the payload: all of the buffer from 0 to its capacity. */
+    /** Returns the payload, which spans the whole buffer. */
     public DirectBuffer payload() {
         return payload;
     }

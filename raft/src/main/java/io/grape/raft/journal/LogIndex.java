@@ -5,20 +5,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each entry of one group lies, of which term it is, and how long its record: three longs an entry, in chunks. So a log is cut
- * and compacted without a look at the journal, whose pages may be anywhere.
+ * In-memory index of one group's log. Stores each entry's position, term and record length as three longs in chunked
+ * arrays, so that truncation and compaction never touch journal pages that may have been evicted.
  *
- * <p>One writer, the pipeline's thread. Another thread may read an index once that index has reached it through a release
- * and an acquire. Growing adds a chunk, and rarely copies the directory of chunks; what a reader may see is never moved, so
- * nothing can tear. Chunks below the log's beginning are used again, so a log that is compacted allocates nothing.
+ * <p>The pipeline thread is the only writer. Another thread may read an entry whose index was published to it with
+ * release/acquire ordering. Growth adds a chunk and occasionally copies the chunk directory; chunks never move, so
+ * reads cannot tear. Chunks below the start of the log are reused, so a regularly compacted log does not allocate.
  *
- * <p>A chunk is 24 KiB, 1024 entries: a thousand idle groups cost 24 MiB, and a log that only grows allocates seldom.
+ * <p>A chunk holds 1024 entries in 24 KiB, so a thousand idle groups use 24 MiB.
  *
- * <p>A position is a journal position, {@code ~offset} in the batch frame while the entry is only staged, or 0 when the
- * place is not known.
+ * <p>A position is a journal position, {@code ~offset} within the batch frame while the entry is staged, or 0 if
+ * unknown.
  */
 final class LogIndex {
-    /** The place of the entry is not known. */
+    /** Marks an entry whose position is unknown. */
     static final long NULL_POSITION = 0;
 
     private static final int CHUNK_BITS = 10;
@@ -32,7 +32,7 @@ final class LogIndex {
     private int spareCount;
     private long firstChunk;
 
-    /** Returns where the entry lies. */
+    /** Returns the position of the entry. */
     @HotPath
     long position(long index) {
         return chunkOf(index)[slotOf(index)];
@@ -44,7 +44,9 @@ final class LogIndex {
         return chunkOf(index)[slotOf(index) + 1];
     }
 
-    /** Returns the first index from {@code from} on whose entry lies at most so many bytes before that of {@code to}. */
+    /**
+     * Returns the first index at or after {@code from} whose entry is at most {@code bytes} before entry {@code to}.
+     */
     long firstWithin(long bytes, long from, long to) {
         long low = from;
         long high = to;
@@ -59,19 +61,19 @@ final class LogIndex {
         return low;
     }
 
-    /** Returns the length of the entry's record, as it was set. Thread: the pipeline's. */
+    /** Returns the length of the entry's record. Pipeline thread only. */
     @HotPath
     long length(long index) {
         return chunkOf(index)[slotOf(index) + 2];
     }
 
-    /** Sets the length of the record of an entry that was put here; it stays when the entry moves. */
+    /** Sets the record length of an indexed entry. The length is preserved when the entry moves. */
     @HotPath
     void length(long index, long bytes) {
         chunkOf(index)[slotOf(index) + 2] = bytes;
     }
 
-    /** Sets place and term of an entry; the index is at or after the beginning of the log. */
+    /** Sets the position and term of an entry. The index must not precede the start of the log. */
     @HotPath
     void put(long index, long position, long term) {
         long[] chunk = ensureChunk(index >>> CHUNK_BITS);
@@ -80,7 +82,7 @@ final class LogIndex {
         chunk[slot + 1] = term;
     }
 
-    /** Gives up everything below an index, which becomes the beginning. */
+    /** Discards all entries below {@code index}, which becomes the start of the log. */
     void discardBelow(long index) {
         long newFirst = index >>> CHUNK_BITS;
         long[] @Nullable [] current = directory;
@@ -97,7 +99,7 @@ final class LogIndex {
         directory = current;
     }
 
-    /** Forgets everything: the log begins at its first index again. Before another thread reads. */
+    /** Discards all entries and restarts from the lowest index. Must be called before any other thread reads. */
     void restart() {
         directory = new long[INITIAL_CHUNKS][];
         firstChunk = 0;
@@ -156,6 +158,6 @@ final class LogIndex {
     }
 
     private static IllegalStateException absent(long index) {
-        return new IllegalStateException("the log holds no entry " + index);
+        return new IllegalStateException("the log has no entry " + index);
     }
 }

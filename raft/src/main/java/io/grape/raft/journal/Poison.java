@@ -7,15 +7,15 @@ import io.grape.platform.HotPath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that the disk failed once, so that nothing is ever tried on it again.
+ * Latches the first I/O failure so that all later journal operations fail too.
  *
- * <p>After a failed force the kernel may have dropped the dirty pages and call the next force a success (Rebello et al., "Can
- * Applications Recover from fsync Failures?", USENIX ATC 2020). Any thread.
+ * <p>Retrying is unsafe: after a failed fsync the kernel may drop the dirty pages and report the next fsync as
+ * successful (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). Thread-safe.
  */
 final class Poison {
     private volatile @Nullable FaultException fault;
 
-    /** Throws if the disk failed before. */
+    /** Throws if a failure has been recorded. */
     @HotPath
     void check() {
         FaultException known = fault;
@@ -24,7 +24,7 @@ final class Poison {
         }
     }
 
-    /** Remembers a failure, unless one is known, and returns what is to be thrown. */
+    /** Records the failure if it is the first, and returns the exception to throw. */
     FaultException strike(String message, Throwable cause) {
         FaultException struck = new FaultException(
                 Severity.FAIL_NODE, ErrorCode.IO_FAILURE, message + ": " + cause.getMessage(), cause);
@@ -36,6 +36,6 @@ final class Poison {
 
     private static FaultException again(FaultException known) {
         return new FaultException(
-                Severity.FAIL_NODE, known.code(), "the journal stopped earlier: " + known.getMessage(), known);
+                Severity.FAIL_NODE, known.code(), "the journal is unusable after an earlier failure: " + known.getMessage(), known);
     }
 }

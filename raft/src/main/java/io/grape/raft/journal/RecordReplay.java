@@ -21,9 +21,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 
 /**
- * Does to the groups what the records of intact frames say, and refuses what contradicts itself.
+ * Applies the records of intact frames to their groups, and rejects inconsistent record sequences.
  *
- * <p>Thread: the one that opens the journal.
+ * <p>Confined to the thread that opens the journal.
  */
 final class RecordReplay {
     private final JournalWriter writer;
@@ -44,20 +44,19 @@ final class RecordReplay {
         }
     }
 
-    /** Learns that records of any group may have been lost here. */
+    /** Called at a corrupt region, where records of any group may have been lost. */
     void onDamage() {
         damaged.onDamage(writer.groups());
     }
 
-    /** Ends the replay: every group must be whole, or known to be under repair. */
+    /** Ends the replay and verifies that every group is either complete or under repair. */
     void finish() {
         damaged.finish(writer.groups());
         for (GroupLog group : writer.groups()) {
             GroupState state = group.current();
             long missing = firstMissing(group);
             if (missing <= state.lastIndex && !damaged.lacksEntries(group)) {
-                throw contradiction("group " + group.groupId() + " lacks entry " + missing + " of its log "
-                        + group.firstIndex() + " to " + state.lastIndex);
+                throw contradiction("group " + group.groupId() + " is missing entry " + missing + " in log range " + group.firstIndex() + " to " + state.lastIndex);
             }
             if (missing <= state.lastIndex) {
                 state.lastTerm = group.termAt(missing - 1);
@@ -79,7 +78,7 @@ final class RecordReplay {
         return at;
     }
 
-    /** Accounts for what the groups hold, once the journal knows its segments. */
+    /** Counts the live entries of each segment. Call after the segment table has been populated. */
     void account() {
         for (GroupLog group : writer.groups()) {
             group.onRecovered();
@@ -97,7 +96,7 @@ final class RecordReplay {
             throw contradiction(place(segment, record, group, type) + "its length is wrong");
         }
         if (type == RecordDescriptor.LIFE) {
-            // Says nothing of the log, so it is neither doubted nor does it end a doubt.
+            // Incarnation records are independent of the log, so they do not affect whether the group is suspect.
             group.groupLives().replay(buffer, record);
             return;
         }
@@ -114,7 +113,7 @@ final class RecordReplay {
             case RecordDescriptor.TRUNCATION -> truncation(group, index, term);
             case RecordDescriptor.SNAPSHOT_MARK -> mark(group, index, term, buffer, record);
             case RecordDescriptor.GROUP_STATE -> groupState(group, knownBefore, buffer, record);
-            default -> "its type is not known";
+            default -> "its type is unknown";
         };
         if (!problem.isEmpty()) {
             throw contradiction(place(segment, record, group, type) + problem);
@@ -158,7 +157,7 @@ final class RecordReplay {
     private static String hardState(GroupLog group, long term, long commit, DirectBuffer buffer, int record) {
         GroupState state = group.current();
         if (term < state.term || commit < state.commitIndex) {
-            return "term " + term + " or commit index " + commit + " goes back";
+            return "term " + term + " or commit index " + commit + " is lower than the previous value";
         }
         state.term = term;
         state.commitIndex = commit;
@@ -168,9 +167,10 @@ final class RecordReplay {
 
     private static String truncation(GroupLog group, long from, long lastTerm) {
         GroupState state = group.current();
-        // Not checked against the commit index: the record may stand before a hard state of the same batch.
+        // Not checked against the commit index: a batch's hard state is updated in place, so it is not ordered with
+        // this record.
         if (from <= state.markIndex || from > state.lastIndex) {
-            return "it cuts at " + from + " a log of " + group.firstIndex() + " to " + state.lastIndex;
+            return "it truncates at " + from + ", outside the log range " + group.firstIndex() + " to " + state.lastIndex;
         }
         state.lastIndex = from - 1;
         state.lastTerm = lastTerm;
@@ -181,8 +181,7 @@ final class RecordReplay {
         GroupState state = group.current();
         long lastIndex = RecordDescriptor.longField(buffer, record, MARK_LAST_INDEX_OFFSET);
         if (index < state.markIndex || (lastIndex != index && lastIndex != state.lastIndex)) {
-            return "a mark at " + index + " with a log up to " + lastIndex + " does not follow from a log of "
-                    + group.firstIndex() + " to " + state.lastIndex;
+            return "snapshot index " + index + " with last index " + lastIndex + " is inconsistent with the log range " + group.firstIndex() + " to " + state.lastIndex;
         }
         group.applyMark(index, term, lastIndex);
         return "";
@@ -194,11 +193,11 @@ final class RecordReplay {
             return state.sameAs(group.current()) ? "" : "it disagrees with the records before it";
         }
         if (state.markIndex < 0 || state.lastIndex < state.markIndex) {
-            return "its log " + state.markIndex + " to " + state.lastIndex + " is impossible";
+            return "its log range " + state.markIndex + " to " + state.lastIndex + " is invalid";
         }
         group.current().set(state);
         group.index().discardBelow(state.markIndex + 1);
-        // These entries may lie in segments that are gone, if they were copied forward since, or compacted away.
+        // These entries may be in recycled segments, if they were later copied forward or compacted.
         for (long at = state.markIndex + 1; at <= state.lastIndex; at++) {
             group.index().put(at, LogIndex.NULL_POSITION, RaftLog.NULL_TERM);
         }
@@ -209,7 +208,7 @@ final class RecordReplay {
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                message + "; nothing was cut: restore this node's data from its peers or from a backup",
+                message + "; nothing was truncated: restore this node's data from its peers or from a backup",
                 null);
     }
 }

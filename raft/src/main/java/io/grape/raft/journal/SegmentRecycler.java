@@ -13,15 +13,16 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives back the oldest segments that no log needs, and copies forward what an idle group holds in the way.
+ * Recycles the oldest segments once they have no live entries, and copies entries of idle groups forward when they
+ * pin old segments.
  *
- * <p>A copied entry is the same record at a later place. The old place is given back only when the copy is forced, and an
- * entry that another thread may still be reading is never copied. Thread: the pipeline's.
+ * <p>A copy is the same record at a later position. The original's segment is recycled only after the copy is synced,
+ * and an entry that another thread may still be reading is never copied. Confined to the pipeline thread.
  */
 final class SegmentRecycler {
     private static final int MIN_SEGMENTS = 3;
 
-    /** A segment of which no more than one of so many parts is needed is cheaper to copy than all behind it are to keep. */
+    /** If at most 1/N of a segment is live, copying its entries is cheaper than retaining all later segments. */
     private static final int CHEAP_PARTS = 64;
 
     private static final long NOT_WRITTEN = -1;
@@ -55,7 +56,7 @@ final class SegmentRecycler {
         this.counters = counters;
     }
 
-    /** Does a bounded piece of work; what it stages goes with the next flush. */
+    /** Does a bounded amount of work. Staged copies are written by the next flush. */
     @HotPath
     int doWork() {
         int work = 0;
@@ -73,7 +74,7 @@ final class SegmentRecycler {
         return work;
     }
 
-    /** Learns that the batch was written: copies take the place of what they were copied from. */
+    /** Called after a batch is written. Points the log indexes at the copies it contained. */
     @HotPath
     void onFlushed(long framePosition, long endPosition) {
         if (unneededSince == NOT_WRITTEN) {
@@ -87,7 +88,7 @@ final class SegmentRecycler {
         }
     }
 
-    /** Whether the records by which the first segment came to hold nothing are on disk: marks, truncations, copies. */
+    /** Returns whether the snapshot marks, truncations and copies that made the oldest segment obsolete are on disk. */
     @HotPath
     private boolean isForgottenDurably() {
         Segment oldest = first();
@@ -103,7 +104,7 @@ final class SegmentRecycler {
         return segments.bySequence(segments.firstSequence());
     }
 
-    /** The segment up to which all is on disk, and with it what it says of the groups. */
+    /** Returns the sequence of the segment that contains the last synced byte. Its group state records are on disk. */
     @HotPath
     private long forcedSequence() {
         return segments.sequenceOf(writer.forcedPosition() - 1);
@@ -161,7 +162,7 @@ final class SegmentRecycler {
                         length - HEADER_LENGTH);
     }
 
-    /** Lists the entries that are needed of the oldest segment. */
+    /** Collects the live entries of the oldest segment. */
     private void choose(Segment oldest) {
         victim = oldest;
         int live = oldest.liveEntries();

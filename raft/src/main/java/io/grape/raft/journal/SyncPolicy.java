@@ -2,13 +2,16 @@ package io.grape.raft.journal;
 
 import java.util.Locale;
 
-/** What a reply waits for, and when the disk is made to keep what was written. */
+/** Determines when the journal is synced to disk and when a write is acknowledged. */
 public enum SyncPolicy {
-    /** Replies wait until their batch is forced. Nothing acknowledged is lost with a machine's power. */
+    /** Acknowledges a write after its batch is synced. Acknowledged writes survive power loss. */
     FORCE,
-    /** Replies wait for the write alone; a force follows every so many milliseconds. A power cut loses up to that much. */
+    /** Acknowledges after the write and syncs periodically. Power loss can lose up to one interval of writes. */
     ASYNC,
-    /** Replies wait for the write alone; the operating system decides. Survives a killed process, not a power cut. */
+    /**
+     * Acknowledges after the write and leaves writeback to the operating system. Survives a process crash but not
+     * power loss.
+     */
     NONE;
 
     /** Returns the name used in configuration, metrics and benchmarks. */
@@ -16,7 +19,7 @@ public enum SyncPolicy {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the policy with a configuration name. */
+    /** Returns the policy with the given configuration name. */
     public static SyncPolicy ofConfigName(String name) {
         for (SyncPolicy policy : values()) {
             if (policy.configName().equals(name)) {

@@ -1,19 +1,20 @@
 /**
- * The write-ahead journal: one for a pipeline, shared by its Raft groups, so that one write and one force serve them all.
+ * The write-ahead journal. Each pipeline has one, shared by its Raft groups so that a single write and fsync cover
+ * them all. Start reading at {@link io.grape.raft.journal.Journal}.
  *
- * <p>Three threads meet here. The pipeline's stages records through {@link io.grape.raft.journal.GroupLog} and flushes them
- * with {@link io.grape.raft.journal.Journal#flush}; the force thread makes them durable through
- * {@link io.grape.raft.journal.ForceAgent}; the apply thread reads committed entries straight from the mapped segments. A
- * background thread prepares segments.
+ * <p>The pipeline thread stages records through {@link io.grape.raft.journal.GroupLog} and writes them with
+ * {@link io.grape.raft.journal.Journal#flush}. The sync thread runs {@link io.grape.raft.journal.ForceAgent} to make
+ * them durable. The apply thread reads committed entries directly from the mapped segments. A background thread
+ * preallocates segments.
  *
  * <pre>
  *   core --append--&gt; GroupLog --stage--&gt; BatchFrame --flush: one write--&gt; Segment
- *                                                                          | force (ForceAgent)
+ *                                                                          | sync (JournalSyncAgent)
  *   apply &lt;----------- LogEntry, a view of the mapping -------------------+
  * </pre>
  *
- * <p>It never learns what an entry means, who leads, or that there is a network. {@code docs/spec/journal.md} holds the
- * format.
+ * <p>Entry payloads are opaque to this package, and it does not depend on leadership or the network. The file format
+ * is specified in {@code docs/design/durability.md}.
  */
 @NullMarked
 package io.grape.raft.journal;

@@ -9,30 +9,29 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Applies what is committed, in each group's order, straight out of the mapped journal.
+ * Applies committed entries in each group's log order, reading them directly from the mapped journal.
  *
- * <p>It gates on each group's published commit and publishes what it has applied; both are Disruptor sequences, so the
- * entry's bytes and position are visible before the index is. Groups take turns: each one that has entries gets a
- * {@link Turn} before the next one gets its own. Groups without entries are not looked at. Thread: its own, or one that
- * it shares with other agents.
+ * <p>The agent gates on each group's published commit index and publishes its applied index. Both are Disruptor
+ * sequences, so an entry's bytes and position are visible before its index is. Groups with pending entries are served
+ * round-robin, each limited by a {@link Turn}; idle groups are skipped. Runs on a dedicated or shared agent thread.
  */
 public final class ApplyAgent implements Agent {
     /**
-     * How much of one group is applied before others have the thread. An entry takes a microsecond or milliseconds, so a number of them is no
-     * bound on what a replica that catches up costs the groups beside it.
+     * Limits the work done for one group per duty cycle. Applying an entry takes from a microsecond to milliseconds,
+     * so a count alone would not stop a replica that is catching up from starving other groups.
      *
-     * @param entries at most
-     * @param mostNs  after which no further entry is begun
-     * @param clock   monotonic
+     * @param entries maximum number of entries
+     * @param mostNs elapsed time after which no further entry is started
+     * @param clock monotonic clock
      */
     public record Turn(int entries, long mostNs, NanoClock clock) {
-        /** So many entries, however long they take. */
+        /** Returns a budget with an entry limit and no time limit. */
         public static Turn of(int entries) {
             return new Turn(entries, Long.MAX_VALUE, () -> 0);
         }
     }
 
-    /** What is applied of one group. */
+    /** The log, sequences and state machine of one group. */
     private static final class Source {
         private final GroupLog log;
         private final Sequence published;
@@ -55,25 +54,25 @@ public final class ApplyAgent implements Agent {
     private final LogEntry entry = new LogEntry();
 
     /**
-     * For one group.
+     * Creates an agent for a single group.
      *
-     * @param log        of the group
-     * @param published  index up to which entries may be applied; written by the consensus agent
-     * @param applied    index up to which they were; written here
-     * @param applier    the state machine
-     * @param turn       what is applied in one, so that agents on the same thread get theirs
+     * @param log the group's log
+     * @param published index up to which entries may be applied; written by the consensus agent
+     * @param applied last applied index; written by this agent
+     * @param applier the state machine
+     * @param turn work limit per duty cycle, so that other agents on the thread can run
      */
     public ApplyAgent(GroupLog log, Sequence published, Sequence applied, EntryApplier applier, Turn turn) {
         this(new Source[] {new Source(log, published, applied, applier)}, new ReadySlots(1), true, turn);
     }
 
     /**
-     * For all groups of a pipeline; there may be no other apply agent for it.
+     * Creates an agent for all groups of a pipeline. It must be that pipeline's only apply agent.
      *
-     * @param groups     the pipeline's
-     * @param appliers   the state machine of each slot
-     * @param batchLimit entries of each group in one turn
-     * @throws IllegalArgumentException if there is not one state machine for each group
+     * @param groups the pipeline's groups
+     * @param appliers the state machine of each slot
+     * @param batchLimit maximum entries per group per duty cycle
+     * @throws IllegalArgumentException if there is not exactly one state machine per group
      */
     public static ApplyAgent of(GroupTable groups, List<EntryApplier> appliers, int batchLimit) {
         if (appliers.size() != groups.count()) {
@@ -94,7 +93,7 @@ public final class ApplyAgent implements Agent {
         this.asksEveryTurn = asksEveryTurn;
         this.turn = turn;
         this.waiting = new long[ready.wordCount()];
-        // What was committed before the start waits from the beginning.
+        // Start with every group pending, since entries may already be committed.
         for (int slot = 0; slot < sources.length; slot++) {
             waiting[slot / Long.SIZE] |= 1L << slot;
         }
@@ -123,7 +122,7 @@ public final class ApplyAgent implements Agent {
         return work;
     }
 
-    /** Applies a turn of one group's entries; returns how many there were. */
+    /** Applies one group's entries within the budget and returns the number applied. */
     @HotPath
     private int apply(Source source) {
         long next = source.applied.get() + 1;

@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts what all groups staged into the journal, in one write, and remembers what each write will have made durable.
+ * Flushes the staged records of all groups to the journal in one write, and tracks which log indexes become durable
+ * when each write is synced.
  *
- * <p>Thread: the pipeline. Allocates nothing in steady state.
+ * <p>Confined to the pipeline thread. Does not allocate in steady state.
  */
 final class BatchWriter {
     private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
@@ -43,61 +44,62 @@ final class BatchWriter {
         this.durablePosition = durablePosition;
         this.flushBytes = flushBytes;
         this.counters = counters;
-        // A force may run while the next write follows, so several writes of all groups can be awaited at once.
+        // Writes continue during a sync, so each group can have several writes pending.
         this.marks = new FlushMarks(Math.max(MIN_MARKS, Integer.highestOneBit(groups.count()) * 16));
         this.touched = new SlotSet(groups.count());
         this.flushedPosition = journal.writtenPosition();
         this.flushedBefore = flushedPosition;
         this.emptyBatchBytes = journal.remainingBatchBytes();
-        // Whatever the next event stages must fit: an append of the longest kind, its record headers, a truncation.
+        // Reserve space for the most that one event can stage: a maximum-size append, its record headers and a
+        // truncation.
         this.reservedBatchBytes = Math.min(emptyBatchBytes / 2, 512 * 1024);
     }
 
-    /** Returns the writes whose force is awaited. */
+    /** Returns the writes that await a sync. */
     FlushMarks marks() {
         return marks;
     }
 
-    /** Tells whether whatever one more event stages fits into the batch. */
+    /** Returns whether the batch has space for the records of one more event. */
     @HotPath
     boolean hasRoom() {
         return journal.remainingBatchBytes() > reservedBatchBytes;
     }
 
     /**
-     * Tells whether the disk had no room for the last write, or soon has none: then what room is left is for hard states and
-     * for what is on its way. Ends by itself when there is space again.
+     * Returns whether the disk is full or nearly full. Remaining space is then reserved for hard states and in-flight
+     * entries. The condition clears automatically when space is freed.
      */
     @HotPath
     boolean isStorageFull() {
         return storageFull || journal.admission() != ErrorCode.OK;
     }
 
-    /** Tells whether something is staged, and no force is running that it could wait for. */
+    /** Returns whether records are staged and no sync is in progress, so that the next flush will not be deferred. */
     @HotPath
     boolean writesAtOnce() {
         return journal.hasStaged() && durablePosition.getAsLong() >= flushedPosition;
     }
 
-    /** Returns the mark that must be durable before anything may leave that claims what is staged now. */
+    /** Returns the mark that must be durable before a message that depends on the currently staged records is sent. */
     @HotPath
     long coveringMark() {
         return journal.hasStaged() ? marks.added() + 1 : marks.added();
     }
 
-    /** Notes that a group may have staged something. */
+    /** Records that a group may have staged records. */
     @HotPath
     void touch(int slot) {
         touched.add(slot);
     }
 
     /**
-     * Writes what is staged, unless a force is running and more is coming in: then the batch grows. In a turn that has nothing else to do
-     * it is written behind the running force, one batch at a time, so that the next force begins without this thread. A large batch is
-     * written in any case, so that memory stays bounded, but no batch begins a segment before the last of the old one is forced.
+     * Writes the staged batch, or lets it grow if a sync is in progress and the pipeline is busy. An idle duty cycle
+     * writes at most one batch behind the running sync, so that the next sync can start immediately. A large batch is
+     * written regardless, to bound memory. A new segment is never started before the previous one is fully synced.
      *
-     * @param moreComesIn whether this turn had other work
-     * @return work done
+     * @param moreComesIn whether this duty cycle had other work
+     * @return the amount of work done
      */
     @HotPath
     int flush(boolean moreComesIn) {
@@ -119,7 +121,10 @@ final class BatchWriter {
         return 1;
     }
 
-    /** Every group whose log grew gets a mark; a write that grew none still gets one, since messages may wait for it. */
+    /**
+     * Adds a mark for every group whose log grew. Always adds at least one, since messages may be waiting for this
+     * write.
+     */
     @HotPath
     private void mark() {
         long before = marks.added();
@@ -139,7 +144,10 @@ final class BatchWriter {
         touched.clear();
     }
 
-    /** Writes the batch; a disk without room keeps it staged, refuses new commands, and is asked again in the next turn. */
+    /**
+     * Writes the batch. If the disk is full, the batch stays staged for the next duty cycle and new commands are
+     * rejected.
+     */
     @HotPath
     private boolean write() {
         try {
@@ -159,7 +167,7 @@ final class BatchWriter {
             throw fault;
         }
         if (!storageFull) {
-            LOG.error("node={} refuses writes code={} text={}", groups.nodeId(), fault.code(), fault.getMessage());
+            LOG.error("Journal write failed, rejecting writes: node={} code={} reason={}", groups.nodeId(), fault.code(), fault.getMessage());
         }
         storageFull = true;
     }

@@ -10,9 +10,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Commands and reads of clients, for all groups of a pipeline: taken, held, answered.
+ * Handles client proposals and reads for all groups of a pipeline, and holds reads until they can be served.
  *
- * <p>Thread: the pipeline. Allocates nothing in steady state.
+ * <p>Confined to the pipeline thread. Does not allocate in steady state.
  */
 final class ClientRequests {
     private final GroupTable groups;
@@ -23,7 +23,7 @@ final class ClientRequests {
     private final RaftOutput output;
     private final NanoClock clock;
 
-    /** @param output that the groups' effects go to */
+    /** @param output collects the output of the Raft groups */
     ClientRequests(
             GroupTable groups,
             PipelinePorts ports,
@@ -39,7 +39,7 @@ final class ClientRequests {
         this.reads = new PendingReads(config.maxPendingReads());
     }
 
-    /** A request for a group that is not here: whoever sent it must look at its route again. */
+    /** Rejects a request for a group that this pipeline does not host, so that the client refreshes its routes. */
     @HotPath
     void refuseUnknownGroup(InboundSlot event) {
         counters.countUnknownGroup();
@@ -80,7 +80,7 @@ final class ClientRequests {
         readAt(group, event, body, offset, event.freshness == Freshness.LOCAL ? 0 : event.minIndex, nowNs);
     }
 
-    /** Answers from the state of an index, as soon as that is applied. */
+    /** Serves a read as soon as the required index has been applied. */
     @HotPath
     private void readAt(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long required, long nowNs) {
         if (required <= group.appliedIndex() && sink.readReady(group.groupId(), body, offset, event.length)) {
@@ -111,9 +111,10 @@ final class ClientRequests {
     }
 
     /**
-     * The commit index if a lease covers the moment after it was read, else a negative number. The process may have been paused since
-     * the turn looked at the clock, so the clock is asked again. A pause after that does no harm: whatever state answers then
-     * holds every write that was acknowledged before the read came. Thesis, section 6.4.1.
+     * Returns the commit index if the leader lease is still valid after reading it, otherwise a negative number. The
+     * clock is read again because the process may have paused since the duty cycle started. A later pause is
+     * harmless: the state that serves the read includes every write acknowledged before the read arrived. See
+     * Ongaro's thesis, section 6.4.1.
      */
     @HotPath
     private long indexByLease(RaftGroup group, long nowNs) {
@@ -127,7 +128,7 @@ final class ClientRequests {
         sink.refused(event.sessionId, event.correlationId, reason, group.leaderNodeId());
     }
 
-    /** Takes what the cores found out about reads. */
+    /** Applies the ReadIndex confirmations and failures reported by the Raft groups. */
     @HotPath
     void onResults(ReadResults results) {
         for (int i = 0; i < results.confirmedCount(); i++) {
@@ -138,7 +139,7 @@ final class ClientRequests {
         }
     }
 
-    /** Releases the reads that may be answered now; returns the work done. */
+    /** Releases the reads that can now be served and returns the amount of work done. */
     @HotPath
     int poll(long nowNs) {
         return reads.poll(nowNs, sink);

@@ -15,31 +15,37 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Owns the consensus state of a pipeline's groups and the writing side of the journal; turns a batch of events into
- * effects in the one order that is safe.
+ * Drives the Raft groups of a pipeline and owns the write side of its journal.
  *
- * <p>One turn: (1) what became durable is counted and releases the messages that waited for it; (2) the ring is drained
- * into the cores, and those whose time has come are ticked; (3) what needs no disk leaves; (4) everything that all groups
- * staged goes to the journal in one write, and what depends on it is held; (5) the commits, as far as they are written
- * here, are published to the apply agent. Only groups that something happened to are visited: an idle turn costs the same
- * for one group and for a thousand.
+ * <p>Each duty cycle runs these steps, whose order is required for safety:
  *
- * <p>Raft (extended version), section 5; side-by-side append and replication: Ongaro's thesis, section 10.2.1.
- * Thread: the pipeline's only. Allocates nothing in steady state.
+ * <ol>
+ *   <li>Report newly durable writes to the groups and release the messages that waited for them.
+ *   <li>Drain the inbound ring into the groups, and tick those whose timers are due.
+ *   <li>Send the messages that do not depend on durability.
+ *   <li>Flush all staged records in one write, and hold the messages that depend on it.
+ *   <li>Publish commit indexes to the apply agent, capped at the locally written index.
+ * </ol>
+ *
+ * <p>Only groups with activity are visited, so the cost of an idle cycle does not depend on the number of groups.
+ *
+ * <p>See the extended Raft paper, section 5, and for parallel append and replication Ongaro's thesis, section 10.2.1.
+ * Confined to the pipeline thread. Does not allocate in steady state.
  */
 public final class ConsensusAgent implements Agent {
-    /** Events taken in one turn: bounds the batch, and with it the time between two looks at the clock. */
+    /** Maximum events per duty cycle. Bounds the batch size and the time between clock reads. */
     private static final int BATCH_LIMIT = 512;
 
     private static final int OUTBOX_BYTES = 1 << 20;
 
     /**
-     * What two turns are further apart is a pause: an idle agent looks around far more often. Up to here it counts, or a node whose every turn
-     * is late would never miss a leader. While all groups rest, the agent sleeps besides.
+     * Time between duty cycles in excess of this is treated as a process pause. Time up to the threshold still counts
+     * towards timeouts; otherwise a persistently slow node would never detect a failed leader. The sleep interval is
+     * added while all groups are idle.
      */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The streams under it have timers of that length. */
+    /** Matches the timer period of the underlying transport streams. */
     private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Handover handover = new Handover();
@@ -68,15 +74,15 @@ public final class ConsensusAgent implements Agent {
     private int taken;
 
     /**
-     * For a pipeline of one group.
+     * Creates an agent for a single group.
      *
-     * @param group           the core
-     * @param journal         whose writing side this agent owns from now on
-     * @param inbound         what it consumes
-     * @param durablePosition journal position that is durable by the sync policy
-     * @param applied         index up to which the apply agent has applied
-     * @param ports           where effects go
-     * @param config          intervals and limits
+     * @param group the Raft group
+     * @param journal the journal; this agent takes ownership of its write side
+     * @param inbound source of events
+     * @param durablePosition supplies the journal position that is durable under the sync policy
+     * @param applied last index applied by the apply agent
+     * @param ports output sinks and clock
+     * @param config intervals and limits
      */
     public ConsensusAgent(
             RaftGroup group,
@@ -90,12 +96,12 @@ public final class ConsensusAgent implements Agent {
     }
 
     /**
-     * @param groups          the pipeline's groups
-     * @param journal         that holds their logs; its writing side is this agent's from now on
-     * @param inbound         what it consumes
-     * @param durablePosition journal position that is durable by the sync policy
-     * @param ports           where effects go
-     * @param config          intervals and limits
+     * @param groups the pipeline's groups
+     * @param journal the journal that stores their logs; this agent takes ownership of its write side
+     * @param inbound source of events
+     * @param durablePosition supplies the journal position that is durable under the sync policy
+     * @param ports output sinks and clock
+     * @param config intervals and limits
      */
     public ConsensusAgent(
             GroupTable groups,
@@ -130,7 +136,7 @@ public final class ConsensusAgent implements Agent {
         return groups;
     }
 
-    /** Returns what other threads may know of the first group, which is the only one of many a pipeline. */
+    /** Returns the thread-safe status of the first group. A convenience for single-group pipelines. */
     public GroupStatus status() {
         return groups.at(0).status();
     }
@@ -140,17 +146,20 @@ public final class ConsensusAgent implements Agent {
         return groups.at(0).published();
     }
 
-    /** Returns the way to give up all leadership before a clean stop. Any thread. */
+    /** Returns the control for transferring all leaderships before a clean shutdown. Thread-safe. */
     public Handover handover() {
         return handover;
     }
 
-    /** Returns where groups are preferred to be led. Any thread. */
+    /** Returns the control for preferred leader placement. Thread-safe. */
     public LeaderPlacement placement() {
         return placement;
     }
 
-    /** Says that something was done to a group's core from outside, so that its effects leave. Thread: the pipeline's. */
+    /**
+     * Marks a group as modified outside this agent, so that the next duty cycle processes its output. Pipeline thread
+     * only.
+     */
     public void touch(int groupId) {
         int slot = groups.slotOf(groupId);
         if (slot != GroupTable.NO_SLOT) {
@@ -158,13 +167,16 @@ public final class ConsensusAgent implements Agent {
         }
     }
 
-    /** Returns whether no group has anything due: then a turn every {@link #sleepNs} is enough. Thread: the pipeline's. */
+    /**
+     * Returns whether no group has a timer scheduled, so that one duty cycle per {@link #sleepNs} is enough. Pipeline
+     * thread only.
+     */
     @HotPath
     public boolean allRest() {
         return wheel.isEmpty();
     }
 
-    /** Returns the nanoseconds that may pass between two turns while {@linkplain #allRest all rest}. */
+    /** Returns the maximum time between duty cycles while {@linkplain #allRest all groups are idle}. */
     public long sleepNs() {
         return sleepNs;
     }
@@ -204,7 +216,10 @@ public final class ConsensusAgent implements Agent {
         return work;
     }
 
-    /** On a machine with more work than processors a turn can be so late that others seem silent. */
+    /**
+     * Reads the clock and reports process pauses to the groups, so that a CPU-starved node does not consider its
+     * peers unreachable.
+     */
     @HotPath
     private void lookAtClock() {
         long beforeNs = nowNs;
@@ -248,7 +263,7 @@ public final class ConsensusAgent implements Agent {
         return taken < BATCH_LIMIT && writer.hasRoom();
     }
 
-    /** A message from a peer: it names its group itself. */
+    /** Routes a peer message by the group id in the message. */
     @HotPath
     private void onRaftMessage(DirectBuffer message, int offset, int length) {
         if (RaftRoute.namesGroup(length) && BeatAdapter.reads(RaftRoute.templateId(message, offset))) {
@@ -269,7 +284,7 @@ public final class ConsensusAgent implements Agent {
         dirty.add(slot);
     }
 
-    /** The heartbeats of a peer's groups, or its answers to ours. */
+    /** Handles a peer's coalesced heartbeats or heartbeat replies. */
     @HotPath
     private void onFrame(DirectBuffer message, int offset, int length) {
         BeatAdapter beat = frames.adapter();
@@ -313,7 +328,7 @@ public final class ConsensusAgent implements Agent {
         }
     }
 
-    /** Lets time pass for the groups that have something due. */
+    /** Ticks the groups whose timers are due. */
     @HotPath
     private void tick() {
         wheel.advance(nowNs, due);
@@ -326,7 +341,7 @@ public final class ConsensusAgent implements Agent {
         due.clear();
     }
 
-    /** Lets the effects of this turn leave, each when its durability rule allows it. */
+    /** Emits this duty cycle's output, deferring messages that must wait for durability. */
     @HotPath
     private int emit() {
         int work = 0;
@@ -337,7 +352,7 @@ public final class ConsensusAgent implements Agent {
         }
         work += frames.emit(output, nowNs);
         if (now.count() > 0 && writer.writesAtOnce()) {
-            // The followers' disks are further away than ours, so they go first.
+            // Send before the local write, because the followers' writes also incur a network round trip.
             ports.peers().flush();
         }
         work += writer.flush(taken > 0 || dirty.count() > 0);
@@ -365,7 +380,7 @@ public final class ConsensusAgent implements Agent {
         }
     }
 
-    /** Tells the other threads how far the groups are that something happened to, and when to look at them again. */
+    /** Publishes the progress of each modified group to other threads and schedules its next tick. */
     @HotPath
     private void settle() {
         for (int i = 0; i < dirty.count(); i++) {

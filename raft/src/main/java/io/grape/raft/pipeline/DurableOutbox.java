@@ -7,18 +7,19 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Messages that must not leave before the disk holds what they claim: votes, acknowledgements, a candidate's requests.
+ * Holds outgoing messages until the state they depend on is durable: votes, append acknowledgements and vote
+ * requests.
  *
- * <p>Each is kept with the ordinal of the journal write that covers it, and is released in order once that write is
- * durable. Thread: the pipeline. Allocates nothing after construction.
+ * <p>Each message is stored with the ordinal of the journal write that covers it, and is sent in FIFO order once that
+ * write is durable. Confined to the pipeline thread. Does not allocate after construction.
  *
  * <pre>
- * Held message, in a circle of bytes
+ * Ring buffer record
  * offset  size  field
  *      0     8  ordinal of the write that must be durable
  *      8     4  destination node
- *     12     4  length of the message; -1: skip to the start of the circle
- *     16     n  message, padded to 16, so that a header never meets the end of the circle
+ *     12     4  message length; -1 means wrap to the start of the buffer
+ *     16     n  message, padded to 16 bytes so that a header never straddles the end of the buffer
  * </pre>
  */
 final class DurableOutbox {
@@ -31,9 +32,7 @@ final class DurableOutbox {
     private long tail;
     private long lastWrite;
 
-    /**
-     * @param capacity bytes; a power of two
-     */
+    /** @param capacity buffer size in bytes; a power of two */
     DurableOutbox(int capacity) {
         if (!BitUtil.isPowerOfTwo(capacity)) {
             throw new IllegalArgumentException("outbox capacity must be a power of two: " + capacity);
@@ -43,9 +42,9 @@ final class DurableOutbox {
     }
 
     /**
-     * Holds a message until a journal write is durable; ordinals must not fall.
+     * Holds a message until the given journal write, and those of all earlier messages, are durable.
      *
-     * @return false when the outbox is full and the message is dropped, which Raft repairs by repeating
+     * @return false if the outbox is full; the message is dropped and Raft retransmits it
      */
     @HotPath
     boolean hold(long write, int nodeId, DirectBuffer message, int offset, int length) {
@@ -70,9 +69,9 @@ final class DurableOutbox {
     }
 
     /**
-     * Sends everything that depends on a durable write.
+     * Sends all messages whose write is durable.
      *
-     * @return messages sent
+     * @return the number of messages sent
      */
     @HotPath
     int release(long durableWrite, PeerSender sender) {
@@ -94,7 +93,7 @@ final class DurableOutbox {
         return sent;
     }
 
-    /** Tells whether nothing is held. */
+    /** Returns whether no message is held. */
     boolean isEmpty() {
         return head == tail;
     }

@@ -3,20 +3,20 @@ package io.grape.raft.pipeline;
 import org.agrona.DirectBuffer;
 
 /**
- * A group's state machine.
+ * The state machine of a Raft group.
  *
- * <p>Thread: the apply agent's, one entry after the other in index order, each once in the life of the process. It must
- * be deterministic: the same entries give the same state on every replica. What it throws stops the node.
+ * <p>Called on the apply thread in index order, once per entry during the lifetime of the process. Implementations
+ * must be deterministic: the same entries must produce the same state on every replica. An exception stops the node.
  */
 public interface EntryApplier {
     /**
      * Applies one committed entry.
      *
-     * @param index     of the entry
+     * @param index log index of the entry
      * @param entryType SBE value of {@code EntryType}
-     * @param payload   the mapped journal; valid during this call
-     * @param offset    of the entry's first byte
-     * @param length    bytes
+     * @param payload view of the mapped journal; valid only during this call
+     * @param offset start of the payload in the buffer
+     * @param length payload length in bytes
      */
     void apply(long index, short entryType, DirectBuffer payload, int offset, int length);
 }

@@ -3,17 +3,17 @@ package io.grape.raft.pipeline;
 import io.grape.platform.HotPath;
 
 /**
- * The journal writes whose force is awaited, oldest first: position, and for each group in it the (term, index) that it
- * makes durable.
+ * FIFO queue of journal writes that await a sync. Each element, called a mark, holds a write's end position and the
+ * (term, index) that the write makes durable for one group.
  *
- * <p>Marks are counted, so that {@link #added()} names the last one and {@link #removed()} the last durable one: what
- * depends on a write can be ordered before its position is known, by the first mark that the write will have. All marks of
- * a write have its position and are covered together.
+ * <p>Marks are numbered consecutively: {@link #added()} identifies the newest and {@link #removed()} the last durable
+ * one. A message can therefore wait for a write whose position is not yet known, by referring to the number of its
+ * first mark. All marks of one write share its position and become durable together.
  *
- * <p>Thread: the pipeline.
+ * <p>Confined to the pipeline thread.
  */
 final class FlushMarks {
-    /** The mark of a write in which no group's log grew. */
+    /** The slot of a mark for a write that did not extend any group's log. */
     static final int NO_SLOT = GroupTable.NO_SLOT;
 
     private final long[] positions;
@@ -24,9 +24,7 @@ final class FlushMarks {
     private long head;
     private long tail;
 
-    /**
-     * @param capacity marks; a power of two
-     */
+    /** @param capacity maximum number of marks; a power of two */
     FlushMarks(int capacity) {
         positions = new long[capacity];
         slots = new int[capacity];
@@ -35,7 +33,7 @@ final class FlushMarks {
         mask = capacity - 1;
     }
 
-    /** Tells whether {@code count} more marks fit. */
+    /** Returns whether {@code count} more marks fit. */
     @HotPath
     boolean hasRoomFor(int count) {
         return tail - head + count <= positions.length;
@@ -51,13 +49,13 @@ final class FlushMarks {
         tail++;
     }
 
-    /** Tells whether the oldest mark is covered by a durable position. */
+    /** Returns whether the oldest mark is at or before the durable position. */
     @HotPath
     boolean isCovered(long durablePosition) {
         return head < tail && positions[(int) head & mask] <= durablePosition;
     }
 
-    /** Returns the slot of the group, or {@link #NO_SLOT}. */
+    /** Returns the group slot of the oldest mark, or {@link #NO_SLOT}. */
     @HotPath
     int slot() {
         return slots[(int) head & mask];
@@ -83,7 +81,7 @@ final class FlushMarks {
         return head;
     }
 
-    /** Forgets the oldest mark. */
+    /** Removes the oldest mark. */
     @HotPath
     void remove() {
         head++;

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group in its place in a pipeline: the core, its part of the journal, and what other threads may know of it.
+ * A pipeline's state for one group: the Raft state machine, its log, and the status published to other threads.
  *
- * <p>The public methods are for any thread; the rest is the pipeline's.
+ * <p>Public methods may be called from any thread; the rest is confined to the pipeline thread.
  */
 public final class GroupSlot implements ReadGate {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSlot.class);
@@ -37,12 +37,12 @@ public final class GroupSlot implements ReadGate {
         return log.groupId();
     }
 
-    /** Returns the group's part of the journal; {@link GroupLog} says which thread may do what. */
+    /** Returns the group's log. See {@link GroupLog} for its threading rules. */
     public GroupLog log() {
         return log;
     }
 
-    /** Returns what other threads may know of the group. */
+    /** Returns the group's thread-safe status. */
     public GroupStatus status() {
         return status;
     }
@@ -52,7 +52,7 @@ public final class GroupSlot implements ReadGate {
         return published;
     }
 
-    /** Returns whether entries wait to be applied. Any thread. */
+    /** Returns whether any published entries have not been applied yet. Thread-safe. */
     @HotPath
     public boolean hasUnapplied() {
         return published.get() > applied.get();
@@ -76,9 +76,9 @@ public final class GroupSlot implements ReadGate {
     }
 
     /**
-     * Tells the apply agent and the other threads how far the group is.
+     * Publishes the group's progress to the apply agent and other threads.
      *
-     * @return whether there is more to apply
+     * @return whether new entries can be applied
      */
     @HotPath
     boolean publish() {
@@ -99,12 +99,11 @@ public final class GroupSlot implements ReadGate {
         return true;
     }
 
-    /** The leader tries again and again, so only the first one is logged. */
+    /** Publishes the conflict count. Logs only the first conflict, because the leader keeps retrying. */
     private void publishConflicts() {
         if (status.commitConflicts() == 0) {
             LOG.error(
-                    "node={} group={} leader={} contradicts what is committed here, so this replica takes nothing from it;"
-                            + " see grape_raft_commit_conflicts in docs/operations.md",
+                    "Rejecting appends that conflict with committed entries: node={} group={} leader={};" + " see grape_raft_commit_conflicts in docs/how-to/operations.md",
                     group.config().nodeId(),
                     groupId(),
                     group.leaderNodeId());
@@ -114,7 +113,7 @@ public final class GroupSlot implements ReadGate {
 
     private void publishLeadership() {
         boolean leads = group.role() == Role.LEADER;
-        // The first entry of a leader's term is its no-op: once that is applied, so is all that was committed before.
+        // A leader's first entry is a no-op. Once it is applied, so is everything committed in earlier terms.
         long readyIndex = leads ? group.termStartIndex() : Long.MAX_VALUE;
         status.leadership(group.leaderNodeId(), group.term(), leads, readyIndex);
     }

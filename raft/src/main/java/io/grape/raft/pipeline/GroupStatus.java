@@ -3,9 +3,9 @@ package io.grape.raft.pipeline;
 import io.grape.platform.HotPath;
 
 /**
- * What other threads may know of a group: written by the pipeline, read by anyone.
+ * The status of a Raft group, written by the pipeline thread and readable from any thread.
  *
- * <p>Each field is a volatile of its own; a reader must not expect two of them to be of the same moment.
+ * <p>Each field is independently volatile, so several reads do not form a consistent snapshot.
  */
 public final class GroupStatus {
     private volatile int leaderNodeId = -1;
@@ -17,7 +17,7 @@ public final class GroupStatus {
     private volatile long commitIndex;
     private volatile long commitConflicts;
 
-    /** Returns the leader as known here, or -1. */
+    /** Returns the node id of the last known leader, or -1. */
     public int leaderNodeId() {
         return leaderNodeId;
     }
@@ -27,35 +27,38 @@ public final class GroupStatus {
         return term;
     }
 
-    /** Tells whether this node leads the group. */
+    /** Returns whether this node is the group's leader. */
     public boolean isLeader() {
         return leader;
     }
 
     /**
-     * Returns the index that a leader must have applied before it can judge requests by its state: the last entry
-     * that it held when it was elected, or {@link Long#MAX_VALUE} when it does not lead.
+     * Returns the index that the leader must apply before its state is current enough to validate requests. This is
+     * the first index of its term, or {@link Long#MAX_VALUE} if this node is not the leader.
      */
     public long readyIndex() {
         return readyIndex;
     }
 
-    /** Returns the last entry of the log here. */
+    /** Returns the last index of the local log. */
     public long lastIndex() {
         return lastIndex;
     }
 
-    /** Returns the last entry that is on disk here, as the sync policy understands it. */
+    /** Returns the last index that is locally durable under the sync policy. */
     public long durableIndex() {
         return durableIndex;
     }
 
-    /** Returns the last entry known to be committed. */
+    /** Returns the highest index known to be committed. */
     public long commitIndex() {
         return commitIndex;
     }
 
-    /** Returns how often a leader contradicted what is committed here: anything but 0 is a lost or restored disk, or a defect. */
+    /**
+     * Returns how many times a leader's entries conflicted with locally committed ones. A non-zero value indicates a
+     * lost or restored disk, or a bug.
+     */
     public long commitConflicts() {
         return commitConflicts;
     }

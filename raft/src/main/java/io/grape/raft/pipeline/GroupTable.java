@@ -8,13 +8,14 @@ import java.util.List;
 import org.agrona.collections.Int2IntHashMap;
 
 /**
- * The groups of one pipeline in dense slots: work is kept by slot, and a group id is looked up once an event.
+ * The groups of one pipeline, stored in densely numbered slots. Work is tracked by slot, so a group id is looked up
+ * only once per event.
  *
- * <p>Fixed at construction. Reading is for any thread, the groups' cores are the pipeline's. Allocates nothing after
- * construction.
+ * <p>The set of groups is fixed at construction. Lookups are thread-safe, but the Raft groups themselves are confined
+ * to the pipeline thread. Does not allocate after construction.
  */
 public final class GroupTable {
-    /** The pipeline has no such group. */
+    /** Returned for a group that is not in this pipeline. */
     static final int NO_SLOT = -1;
 
     private final GroupSlot[] slots;
@@ -30,14 +31,14 @@ public final class GroupTable {
         this.slotByGroupId = slotByGroupId;
         this.ready = new ReadySlots(slots.length);
         this.visited = new ReadySlots(slots.length);
-        // What was recovered is news too.
+        // Flag every slot so that consumers see the recovered state.
         for (int slot = 0; slot < slots.length; slot++) {
             ready.add(slot);
             visited.add(slot);
         }
     }
 
-    /** As {@link #of(Journal, List)}, for one group whose applied index the caller made. */
+    /** Same as {@link #of(Journal, List)}, for a single group with a caller-supplied applied index. */
     public static GroupTable of(Journal journal, RaftGroup group, Sequence applied) {
         return of(new GroupSlot[] {
             new GroupSlot(group, journal.group(group.config().groupId()), applied)
@@ -45,10 +46,10 @@ public final class GroupTable {
     }
 
     /**
-     * Puts groups into slots, in the order of the list.
+     * Assigns slots to the groups in list order.
      *
-     * @param journal that their logs belong to
-     * @throws IllegalArgumentException if there is none, or two have the same id
+     * @param journal the journal that stores their logs
+     * @throws IllegalArgumentException if the list is empty or contains a duplicate group id
      */
     public static GroupTable of(Journal journal, List<RaftGroup> groups) {
         GroupSlot[] slots = new GroupSlot[groups.size()];
@@ -60,13 +61,13 @@ public final class GroupTable {
     }
 
     /**
-     * As {@link #of(Journal, List)}, for groups whose applied indexes the caller made.
+     * Same as {@link #of(Journal, List)}, with caller-supplied applied indexes.
      *
-     * @param applied of each group, in the order of the list
+     * @param applied the applied index of each group, in list order
      */
     public static GroupTable of(Journal journal, List<RaftGroup> groups, List<Sequence> applied) {
         if (applied.size() != groups.size()) {
-            throw new IllegalArgumentException(groups.size() + " groups and " + applied.size() + " applied indexes");
+            throw new IllegalArgumentException("expected " + groups.size() + " applied indexes, one per group, but got " + applied.size());
         }
         GroupSlot[] slots = new GroupSlot[groups.size()];
         for (int slot = 0; slot < slots.length; slot++) {
@@ -78,23 +79,23 @@ public final class GroupTable {
 
     private static GroupTable of(GroupSlot[] slots) {
         if (slots.length == 0) {
-            throw new IllegalArgumentException("a pipeline needs a group");
+            throw new IllegalArgumentException("a pipeline requires at least one group");
         }
         Int2IntHashMap slotByGroupId = new Int2IntHashMap(slots.length * 2, 0.5f, NO_SLOT);
         for (int slot = 0; slot < slots.length; slot++) {
             if (slotByGroupId.put(slots[slot].groupId(), slot) != NO_SLOT) {
-                throw new IllegalArgumentException("two groups have the id " + slots[slot].groupId());
+                throw new IllegalArgumentException("duplicate group id " + slots[slot].groupId());
             }
         }
         return new GroupTable(slots, slotByGroupId);
     }
 
-    /** Returns how many groups there are. */
+    /** Returns the number of groups. */
     public int count() {
         return slots.length;
     }
 
-    /** Returns the group in a slot; slots go from 0 to {@link #count()}. */
+    /** Returns the group in a slot, from 0 inclusive to {@link #count()} exclusive. */
     @HotPath
     public GroupSlot at(int slot) {
         return slots[slot];
@@ -111,35 +112,44 @@ public final class GroupTable {
         return slots[0].group.config().nodeId();
     }
 
-    /** Returns which groups have entries to apply, for the one agent that applies them. */
+    /** Returns the slots that have entries to apply. The apply agent is the only consumer. */
     public ReadySlots ready() {
         return ready;
     }
 
-    /** Returns the groups whose {@link GroupStatus} may have changed, for the one agent that watches them. */
+    /** Returns the slots whose {@link GroupStatus} may have changed. Supports a single consumer. */
     public ReadySlots visited() {
         return visited;
     }
 
-    /** Returns how often there was something new to apply. Any thread, which then sees that too. */
+    /**
+     * Returns how many times new entries were published for applying. Thread-safe; the counted entries are visible to
+     * the caller.
+     */
     @HotPath
     public long publications() {
         return publications.get();
     }
 
-    /** Returns how many of those were of groups that this node leads, whose clients wait for it. Thread: the pipeline's. */
+    /**
+     * Returns the number of publications for groups that this node leads, where clients are waiting. Pipeline thread
+     * only.
+     */
     @HotPath
     public long ledPublications() {
         return ledPublications;
     }
 
-    /** Returns how often a {@link GroupStatus} has named another leader: while that stays, nobody need look at them all. Thread: the pipeline's. */
+    /**
+     * Returns the number of leader changes across all groups, so that callers can skip a scan when it is unchanged.
+     * Pipeline thread only.
+     */
     @HotPath
     public long leaderChanges() {
         return leaderChanges;
     }
 
-    /** Publishes how far a group is, and tells the apply agent if there is more for it. */
+    /** Publishes a group's progress and flags it for the apply agent if it has new entries. */
     @HotPath
     void publish(int slot) {
         if (slots[slot].leaderNodeId() != slots[slot].status().leaderNodeId()) {

@@ -7,10 +7,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Hands every group that this pipeline leads to another member, before a clean stop: the successor stands at once, so that
- * no client has to wait for an election timeout. Ongaro's thesis, section 3.10.
+ * Transfers leadership of all of a pipeline's groups before a clean shutdown. Each successor campaigns immediately,
+ * so clients do not wait for an election timeout. See Ongaro's thesis, section 3.10.
  *
- * <p>Any thread may ask and wait; the pipeline's carries it out. Once asked, a group that is led again is handed over again.
+ * <p>Any thread may request the transfer and wait for it; the pipeline thread performs it. The request stays in
+ * effect, so a regained leadership is transferred again.
  */
 public final class Handover {
     private final CountDownLatch done = new CountDownLatch(1);
@@ -18,26 +19,26 @@ public final class Handover {
 
     Handover() {}
 
-    /** Asks the pipeline to give up all leadership. */
+    /** Requests the transfer of all leaderships. */
     public void request() {
         wanted = true;
     }
 
     /**
-     * Waits until the pipeline leads no group that another member could lead.
+     * Waits until no transferable leadership remains.
      *
-     * @return false if that took longer than the timeout
+     * @return false if the timeout elapsed first
      */
     public boolean await(long timeoutNs) throws InterruptedException {
         return done.await(timeoutNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns whether the pipeline leads no group any more that another member could lead. */
+    /** Returns whether no transferable leadership remains. */
     public boolean isDone() {
         return done.getCount() == 0;
     }
 
-    /** Does what was asked; the groups that it touches are marked. Thread: the pipeline's. */
+    /** Starts any requested transfers and marks the affected groups dirty. Pipeline thread only. */
     @HotPath
     void proceed(GroupTable groups, SlotSet dirty, long nowNs) {
         if (!wanted) {

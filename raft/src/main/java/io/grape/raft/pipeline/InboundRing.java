@@ -7,10 +7,11 @@ import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 
 /**
- * The way into a pipeline: a Disruptor ring of {@link InboundSlot}s beside a {@link PayloadArena} for the bodies.
+ * The input queue of a pipeline: a Disruptor ring of {@link InboundSlot}s, with message bodies in a
+ * {@link PayloadArena}.
  *
- * <p>Threads: one producer (the inbound agent), one consumer (the consensus agent). A full ring answers {@code false}:
- * the producer must tell the sender, or leave the message where it is; nothing is dropped here.
+ * <p>Single producer (the inbound agent) and single consumer (the consensus agent). Nothing is dropped: when the ring
+ * is full an offer returns {@code false}, and the producer must reject the message or retry it.
  */
 public final class InboundRing {
     private final RingBuffer<InboundSlot> ring;
@@ -18,8 +19,8 @@ public final class InboundRing {
     private final PayloadArena arena;
 
     /**
-     * @param slots      events in flight; a power of two
-     * @param arenaBytes bytes of bodies in flight; a power of two
+     * @param slots maximum number of queued events; a power of two
+     * @param arenaBytes capacity for queued message bodies; a power of two
      */
     public InboundRing(int slots, int arenaBytes) {
         ring = RingBuffer.createSingleProducer(InboundSlot::new, slots, new YieldingWaitStrategy());
@@ -28,24 +29,26 @@ public final class InboundRing {
         arena = new PayloadArena(arenaBytes);
     }
 
-    /** Returns the longest body that is accepted, bytes. */
+    /** Returns the maximum body length in bytes. */
     public int maxLength() {
         return arena.maxRunLength();
     }
 
-    /** Queues a message from a peer; answers false when there is no room now. Producer only. */
+    /** Enqueues a peer message, or returns false if the ring is full. Producer only. */
     @HotPath
     public boolean offerRaft(int groupId, DirectBuffer body, int offset, int length) {
         return offer(InboundSlot.RAFT_MESSAGE, groupId, 0, 0, Freshness.LOCAL, 0, body, offset, length);
     }
 
-    /** As {@link #offerRaft(int, DirectBuffer, int, int)}: a message of a peer names its groups itself. */
+    /**
+     * Same as {@link #offerRaft(int, DirectBuffer, int, int)} without a group id, which the message itself contains.
+     */
     @HotPath
     public boolean offerRaft(DirectBuffer body, int offset, int length) {
         return offerRaft(0, body, offset, length);
     }
 
-    /** Queues a command to be proposed; answers false when there is no room now. Producer only. */
+    /** Enqueues a proposal, or returns false if the ring is full. Producer only. */
     @HotPath
     public boolean offerProposal(
             int groupId, long sessionId, long correlationId, DirectBuffer body, int offset, int length) {
@@ -53,10 +56,10 @@ public final class InboundRing {
     }
 
     /**
-     * Queues a read; answers false when there is no room now. Producer only.
+     * Enqueues a read, or returns false if the ring is full. Producer only.
      *
-     * @param freshness one of {@link Freshness}
-     * @param minIndex  for {@link Freshness#AT_LEAST_INDEX}
+     * @param freshness a {@link Freshness} constant
+     * @param minIndex required applied index for {@link Freshness#AT_LEAST_INDEX}
      */
     @HotPath
     @SuppressWarnings("TooManyParameters")
@@ -110,7 +113,7 @@ public final class InboundRing {
         return poller;
     }
 
-    /** Returns the bodies. Consumer only. */
+    /** Returns the arena that stores the message bodies. Consumer only. */
     PayloadArena arena() {
         return arena;
     }

@@ -1,9 +1,9 @@
 package io.grape.raft.pipeline;
 
 /**
- * One event on its way to the consensus agent; the body lies in the ring's arena.
+ * An event queued for the consensus agent. Its body is stored in the ring's arena.
  *
- * <p>Written by the inbound agent, read by the consensus agent, handed over by the ring's sequence.
+ * <p>Written by the inbound agent and published to the consensus agent through the ring's sequence.
  */
 final class InboundSlot {
     /** A Raft message from a peer. */
@@ -12,7 +12,7 @@ final class InboundSlot {
     /** A client's command, to be proposed. */
     static final int PROPOSAL = 2;
 
-    /** A client's read, to be released when the state is new enough for it. */
+    /** A client's read, released once its consistency level is met. */
     static final int READ = 3;
 
     int kind;

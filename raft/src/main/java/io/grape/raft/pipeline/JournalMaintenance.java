@@ -7,13 +7,13 @@ import io.grape.raft.journal.Journal;
 import org.agrona.concurrent.Agent;
 
 /**
- * Lets the journal give back segments that no log needs, and copy forward what holds others up.
+ * Reports applied indexes to the journal and drives its segment recycling.
  *
- * <p>Thread: the pipeline's, behind the consensus agent: what it stages goes with the next write. Allocates nothing but the
- * list of what it copies.
+ * <p>Runs on the pipeline thread after the consensus agent, so copied entries are written by the next flush.
+ * Allocates only the list of entries to copy.
  */
 public final class JournalMaintenance implements Agent {
-    /** Groups looked at in one turn; with more of them, each is looked at less often. */
+    /** Number of groups visited per duty cycle, in round-robin order. */
     private static final int GROUPS_A_TURN = 16;
 
     private final Journal journal;
@@ -22,17 +22,17 @@ public final class JournalMaintenance implements Agent {
     private int next;
 
     /**
-     * For one group.
+     * Creates an agent for a single group.
      *
-     * @param journal of the pipeline
-     * @param log     of a group of it
-     * @param applied index up to which that group's entries are applied: the apply agent reads none of them again
+     * @param journal the pipeline's journal
+     * @param log the group's log
+     * @param applied the group's applied index; the apply agent does not reread entries up to it
      */
     public JournalMaintenance(Journal journal, GroupLog log, Sequence applied) {
         this(journal, new GroupLog[] {log}, new Sequence[] {applied});
     }
 
-    /** For all groups of a pipeline. */
+    /** Creates an agent for all groups of a pipeline. */
     public static JournalMaintenance of(Journal journal, GroupTable groups) {
         GroupLog[] logs = new GroupLog[groups.count()];
         Sequence[] applied = new Sequence[groups.count()];
@@ -52,7 +52,7 @@ public final class JournalMaintenance implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        // The entry that was applied last is read once more, for its term, when a checkpoint is taken.
+        // Exclude the last applied entry, because a checkpoint rereads it for its term.
         int count = Math.min(logs.length, GROUPS_A_TURN);
         for (int i = 0; i < count; i++) {
             logs[next].appliedThrough(applied[next].get() - 1);

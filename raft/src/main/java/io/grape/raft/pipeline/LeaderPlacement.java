@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.BooleanSupplier;
 
 /**
- * Brings the leadership of each group to the node that it is preferred on, so that leaders are spread over the nodes: whoever
- * leads a group that belongs elsewhere hands it over, once the other node lives and holds the whole log.
+ * Balances leaders across nodes by transferring each group's leadership to its preferred node, once that node is
+ * reachable and has the complete log.
  *
- * <p>Looked at once a second, and nothing is handed over in the first seconds of a leadership: a node that has just come back
- * gets its groups one after the other and not while it catches up. A preference is a wish: without it nothing is unsafe.
+ * <p>Groups are checked once per second, and a new leader waits two seconds before transferring, so a restarted node
+ * regains its groups gradually and not while catching up. Preferences are advisory and do not affect safety.
  *
- * <p>A node that was started on its data says that it is behind while it cannot answer as fast as the others, but only in its first minutes: under a
- * load that it never catches up with, its share of the groups would stay with them.
+ * <p>A restarted node reports itself as lagging until it has warmed up, but for at most five minutes. Otherwise,
+ * under sustained load, it might never regain its share of leaderships.
  *
- * <p>Any thread may prefer; the pipeline's carries it out. Allocates nothing.
+ * <p>Any thread may set preferences; the pipeline thread acts on them. Does not allocate.
  */
 public final class LeaderPlacement {
     private static final int NO_PREFERENCE = -1;
@@ -47,7 +47,7 @@ public final class LeaderPlacement {
     }
 
     /**
-     * Says where a group should be led.
+     * Sets a group's preferred leader.
      *
      * @param nodeId a voter of the group, or -1 for no preference
      */
@@ -59,18 +59,21 @@ public final class LeaderPlacement {
         preferred.set(slot, nodeId);
     }
 
-    /** Says what tells whether this node answers as fast as it will; asked by the pipeline's thread in the first minutes. Before its first turn. */
+    /**
+     * Sets the check for whether this node has warmed up, which the pipeline thread polls during the warm-up period.
+     * Must be called before the first duty cycle.
+     */
     public void takeGroupsOnce(BooleanSupplier isWarm) {
         warm = isWarm;
     }
 
-    /** Returns whether others should hand groups over to this node. */
+    /** Returns whether this node is ready to receive leadership transfers. */
     @HotPath
     boolean isWarm(long nowNs) {
         return nowNs - beganNs > MOST_WARMING_NS || warm.getAsBoolean();
     }
 
-    /** Hands over what is due; the groups that it touches are marked. Thread: the pipeline's. */
+    /** Starts the transfers that are due and marks the affected groups dirty. Pipeline thread only. */
     @HotPath
     void proceed(SlotSet dirty, long nowNs) {
         if (nowNs - nextNs < 0) {

@@ -7,23 +7,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a node that leads groups of this one, and is silent for longer than usual, has stopped.
+ * Detects that a leader's process has stopped without waiting for the election timeout.
  *
- * <p>A host answers a datagram for a port that nobody listens at (RFC 1122, section 4.1.3.1), but a follower that hears nothing sends nothing.
- * So it knocks: a frame without groups, five times a heartbeat interval, until the node is heard, a knock is refused, or the election timeout has
- * come anyway. A node that is slow, paused or cut off refuses nothing, and keeps all of its time. No knock is sent in steady state.
+ * <p>A host replies to a datagram for a closed port with ICMP port unreachable (RFC 1122, section 4.1.3.1), but
+ * followers normally send only in reply to the leader. So when the leader's next message is overdue, the follower
+ * probes it with an empty heartbeat batch five times per heartbeat interval. Probing ends when a message arrives, the
+ * port is reported closed, or the election timeout expires. A slow, paused or partitioned leader causes no ICMP error
+ * and gets the full timeout. No probes are sent in steady state.
  *
- * <p>Thread: the pipeline. Allocates only when a node leads for the first time.
+ * <p>Confined to the pipeline thread. Allocates only when a node is first seen as a leader.
  */
 final class LeaderWatch {
-    /** Words after which a long silence is remembered with about a third of its length. */
+    /** Number of messages over which the expected gap decays to about a third. */
     private static final int MEMORY = 64;
 
     private final RaftTiming timing;
     private final PeerSender sender;
     private final List<Watched> nodes = new ArrayList<>();
 
-    /** What is to be done about a node now. */
+    /** The result of checking a node. */
     enum Finding {
         NOTHING,
         KNOCK,
@@ -34,7 +36,7 @@ final class LeaderWatch {
         private final int nodeId;
         private boolean isAwaited;
         private long heardNs;
-        /** The longest of its last silences. */
+        /** Decaying maximum of the recent gaps between messages. */
         private long usualNs;
 
         private long knockNs;
@@ -51,7 +53,10 @@ final class LeaderWatch {
         this.sender = sender;
     }
 
-    /** A node has spoken as a leader. Answers do not count, or two nodes would keep each other knocking. */
+    /**
+     * Records a message that a node sent as leader. Replies must not be recorded, or two nodes would probe each other
+     * indefinitely.
+     */
     @HotPath
     void heard(int nodeId, long nowNs) {
         Watched node = find(nodeId);
@@ -59,7 +64,7 @@ final class LeaderWatch {
             return;
         }
         long refusals = sender.refusals(nodeId);
-        // With leases nobody may act on it.
+        // An early election would be unsafe with leader leases.
         if (refusals == PeerSender.UNTOLD || timing.leasePercent() > 0) {
             return;
         }
@@ -95,7 +100,7 @@ final class LeaderWatch {
         return node.heardNs + node.usualNs + timing.knockIntervalNs();
     }
 
-    /** Returns how many nodes were ever heard. */
+    /** Returns the number of nodes ever seen as leaders. */
     @HotPath
     int count() {
         return nodes.size();
@@ -106,11 +111,12 @@ final class LeaderWatch {
         return nodes.get(i).nodeId;
     }
 
-    /** Looks at a node; the caller does what is found. A stop is told once. */
+    /** Checks a node; the caller acts on the result. Each stop is reported once. */
     @HotPath
     Finding look(int i, long nowNs) {
         Watched node = nodes.get(i);
-        // A node that is heard as ever is not given up for a firewall that refuses the other direction.
+        // Ignore ICMP errors while messages still arrive on time: a firewall may be rejecting only the outbound
+        // direction.
         if (!node.isAwaited || nowNs - overdueNs(node) < 0) {
             return Finding.NOTHING;
         }

@@ -5,13 +5,13 @@ import io.grape.raft.core.RaftOutput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the operator what the core noticed about the lives of nodes, and what to do. Thread: the pipeline's. */
+/** Logs member identity events from the Raft core, with the remedy for the operator. Called on the pipeline thread. */
 final class LifeLog {
     private static final Logger LOG = LoggerFactory.getLogger(LifeLog.class);
 
     private LifeLog() {}
 
-    /** Logs the notice of a batch, if there is one. */
+    /** Logs the identity event in the output, if any. */
     static void report(RaftOutput output, int nodeId) {
         LifeNotice notice = output.lifeNotice();
         if (notice == LifeNotice.NONE) {
@@ -21,34 +21,28 @@ final class LifeLog {
         int group = output.lifeNoticeGroupId();
         int about = output.lifeNoticeNodeId();
         switch (notice) {
-            case FORMED -> LOG.info("node={} group={} {}", nodeId, group, text);
-            case WAITS_FOR_MEMBER -> LOG.warn("node={} group={} member={} {}", nodeId, group, about, text);
-            default -> LOG.error("node={} group={} member={} notice={} {}", nodeId, group, about, notice, text);
+            case FORMED -> LOG.info("Bootstrap complete: node={} group={}: {}", nodeId, group, text);
+            case WAITS_FOR_MEMBER -> LOG.warn("Waiting for initial member: node={} group={} member={}: {}", nodeId, group, about, text);
+            default -> LOG.error("Identity check failed: node={} group={} member={} event={}: {}", nodeId, group, about, notice, text);
         }
     }
 
     static String textOf(LifeNotice notice) {
         return switch (notice) {
             case NONE -> "";
-            case FORMED -> "may vote: every first member has been heard";
+            case FORMED -> "all initial members have responded, so this node may vote";
             case WAITS_FOR_MEMBER ->
-                "its data directory is new and it must hear this member once before it may vote; start that member, or read"
-                        + " about --form-without-absent";
+                "this node's data directory is new, so it cannot vote until the member has responded." + " Start the member, or see --unsafe-bootstrap-with-quorum";
             case PEER_HAS_OTHER_DISK ->
-                "runs on another data directory than the one that is this member, so it was wiped or replaced: it is refused"
-                        + " as a voter until it is removed from the group, added as a learner, and promoted";
+                "the member has a different storage id, so its data directory was wiped or replaced." + " It is rejected as a voter until it is removed from the group, added as a learner and promoted";
             case PEER_HAS_OLD_COPY ->
-                "runs on an old copy of its data directory and is refused: empty the directory, remove the member, add it as"
-                        + " a learner, and promote it";
+                "the member is rejected because it runs on an old copy of its data directory." + " Empty the directory, remove the member, add it as a learner and promote it";
             case PEER_LOST_ACKNOWLEDGED ->
-                "holds less than it acknowledged and is refused: check its disk, empty its data directory, remove the"
-                        + " member, add it as a learner, and promote it";
+                "the member is rejected because it lost entries that it had acknowledged. Check its disk," + " empty its data directory, remove the member, add it as a learner and promote it";
             case SELF_HAS_OTHER_DISK ->
-                "knows this node by another data directory, so this one does not vote: put the other one back, or remove"
-                        + " this node from the group and add it again as a learner";
+                "the member has recorded a different storage id for this node, so this node will not vote." + " Restore the original data directory, or remove this node from the group" + " and add it again as a learner";
             case SELF_IS_EXCLUDED ->
-                "knows a later life of this data directory, or that it lost what it acknowledged, so it will never vote:"
-                        + " empty it, remove this node from the group, and add it again as a learner";
+                "the member has recorded a later incarnation of this node, or that it lost acknowledged" + " entries, so this node will never vote. Empty its data directory, remove it from" + " the group and add it again as a learner";
         };
     }
 }

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the heartbeats of all groups as one frame a peer and the answers to a peer's frame as one frame; and, while groups
- * rest, says once an {@linkplain RaftTiming#livenessIntervalNs interval} that this node lives.
+ * Coalesces the heartbeats of all groups into one frame per peer, and likewise the replies. While this node leads
+ * hibernating groups, it sends one keepalive per {@linkplain RaftTiming#livenessIntervalNs liveness interval}.
  *
- * <p>A node that says so itself gives no empty answers, and says it up to half an interval early when a peer has woken it anyway: nodes that rest
- * fall into step, and wake once for all their frames.
+ * <p>A node that sends keepalives omits empty replies. It also sends its keepalive up to half an interval early when
+ * a peer's frame has already woken it, so that idle nodes synchronize and wake once per interval.
  *
- * <p>Thread: the pipeline. Allocates nothing but when a peer is seen for the first time.
+ * <p>Confined to the pipeline thread. Allocates only when a peer is first seen.
  */
 final class NodeFrames {
     private static final Logger LOG = LoggerFactory.getLogger(NodeFrames.class);
@@ -38,7 +38,10 @@ final class NodeFrames {
     private int restingLed;
     private boolean isPrompted;
 
-    /** The clocks are those of the first group: peers that rest rely on them, so all groups of a pipeline share them. */
+    /**
+     * Uses the timing of the first group. All groups of a pipeline must share it, because hibernating peers depend on
+     * it.
+     */
     NodeFrames(GroupTable groups, PeerSender sender, PipelineCounters counters) {
         RaftTiming timing = groups.at(0).group.config().timing();
         this.groups = groups;
@@ -55,7 +58,10 @@ final class NodeFrames {
         };
     }
 
-    /** Takes a frame; the groups that wake because its sender began another life are marked. */
+    /**
+     * Handles a received frame. If the sender has a new incarnation, wakes the groups that depend on it and marks
+     * them dirty.
+     */
     @HotPath
     void onFrame(BeatAdapter frame, SlotSet dirty, long nowNs) {
         if (!frame.isAnswer()) {
@@ -67,18 +73,21 @@ final class NodeFrames {
         }
     }
 
-    /** The leader of a group has sent a message of that group alone. */
+    /** Records a single-group message from that group's leader. */
     @HotPath
     void onLeaderHeard(int nodeId, long nowNs) {
         leaders.heard(nodeId, nowNs);
     }
 
-    /** Returns the reader of what comes in. */
+    /** Returns the decoder for incoming frames. */
     BeatAdapter adapter() {
         return adapter;
     }
 
-    /** Wakes the groups that rely on a node which is not heard any more, and tells those whose leader has stopped. */
+    /**
+     * Probes overdue leaders, notifies groups whose leader has stopped, and wakes groups that depend on an
+     * unreachable node.
+     */
     @HotPath
     void tick(SlotSet dirty, long nowNs, RaftOutput output) {
         for (int i = 0; i < leaders.count(); i++) {
@@ -106,7 +115,7 @@ final class NodeFrames {
         }
         if (led > 0) {
             counters.countStoppedLeader();
-            LOG.info("node={} member={} has closed its port; electing for groups={}", groups.nodeId(), nodeId, led);
+            LOG.info("Leader's port is closed, starting elections: node={} member={} groups={}", groups.nodeId(), nodeId, led);
         }
     }
 
@@ -118,7 +127,7 @@ final class NodeFrames {
         }
     }
 
-    /** Learns how a group stands that something happened to. */
+    /** Updates the count of hibernating leaders after a group has changed. */
     @HotPath
     void settle(int slot) {
         RaftGroup group = groups.at(slot).group;
@@ -129,7 +138,10 @@ final class NodeFrames {
         }
     }
 
-    /** Sends what the groups put out in this turn, and what peers wait for; returns the frames. */
+    /**
+     * Sends this duty cycle's heartbeats and replies, plus any keepalives that are due. Returns the number of frames
+     * sent.
+     */
     @HotPath
     int emit(RaftOutput output, long nowNs) {
         BeatList heartbeats = output.heartbeats();

@@ -9,16 +9,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A circle of bytes that carries message bodies of any length beside a ring of fixed slots.
+ * A byte ring buffer that stores variable-length message bodies for a ring of fixed-size slots.
  *
- * <p>The producer claims a contiguous run and notes its end position in the slot; the consumer gives back everything
- * below a position. Positions only grow, so {@code position mod capacity} is the offset. A run never wraps: what is left
- * before the end of the buffer is skipped.
+ * <p>The producer claims a contiguous range and records its end position in the slot; the consumer releases
+ * everything below a position. Positions only increase, and the buffer offset is {@code position mod capacity}. A
+ * payload never wraps: the space remaining at the end of the buffer is skipped.
  *
- * <p>Threads: one producer, one consumer. Allocates nothing after construction.
+ * <p>Single producer, single consumer. Does not allocate after construction.
  */
 final class PayloadArena {
-    /** The circle has no room for the run now. */
+    /** Returned when the arena currently has no space for a payload. */
     static final long NO_ROOM = -1;
 
     private static final VarHandle RELEASED;
@@ -40,9 +40,7 @@ final class PayloadArena {
     @SuppressWarnings("unused") // written and read through RELEASED
     private long released;
 
-    /**
-     * @param capacity bytes; a power of two
-     */
+    /** @param capacity buffer size in bytes; a power of two */
     PayloadArena(int capacity) {
         if (!BitUtil.isPowerOfTwo(capacity)) {
             throw new IllegalArgumentException("arena capacity must be a power of two: " + capacity);
@@ -51,18 +49,18 @@ final class PayloadArena {
         this.buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
     }
 
-    /** Returns the longest run that can ever be claimed, bytes. */
+    /** Returns the maximum payload length in bytes. */
     int maxRunLength() {
         return capacity / 4;
     }
 
-    /** Returns the bytes behind the positions. */
+    /** Returns the underlying buffer. */
     DirectBuffer buffer() {
         return buffer;
     }
 
     /**
-     * Copies a run in. Producer only.
+     * Copies a payload into the arena. Producer only.
      *
      * @return the position of its first byte, or {@link #NO_ROOM}
      */
@@ -83,18 +81,18 @@ final class PayloadArena {
         return start;
     }
 
-    /** Returns the position behind the last run that was put. Producer only. */
+    /** Returns the position after the last payload. Producer only. */
     long claimedPosition() {
         return claimed;
     }
 
-    /** Returns where a position lies in {@link #buffer()}. */
+    /** Returns the offset of a position in {@link #buffer()}. */
     @HotPath
     int offsetOf(long position) {
         return (int) (position & (capacity - 1));
     }
 
-    /** Gives back everything below a position. Consumer only. */
+    /** Releases all space below a position. Consumer only. */
     @HotPath
     void releaseBelow(long position) {
         RELEASED.setRelease(this, position);

@@ -2,31 +2,33 @@ package io.grape.raft.pipeline;
 
 import org.agrona.DirectBuffer;
 
-/** The way to the other members. Raft repeats what gets lost, so a message that cannot leave now is counted and dropped. */
+/**
+ * Sends Raft messages to peers. Raft retransmits lost messages, so a message that cannot be sent immediately is
+ * counted and dropped.
+ *
+ * <p>All methods are called on the pipeline thread and must not block or allocate.
+ */
 @FunctionalInterface
 public interface PeerSender {
-    /** {@link #refusals}: the node is not known, or this network does not tell. */
+    /** Returned by {@link #refusals} if the node is unknown or the transport does not report closed ports. */
     long UNTOLD = -1;
 
     /**
-     * Sends one message. Thread: the pipeline. Must neither block nor allocate.
+     * Sends one message.
      *
-     * @return false when the message could not leave
+     * @return false if the message could not be sent
      */
     boolean send(int nodeId, DirectBuffer message, int offset, int length);
 
-    /** Puts on the wire what was sent, where that would be left to the next turn. Thread and limits as above. */
+    /** Transmits buffered messages now instead of in the next duty cycle. */
     default void flush() {}
 
-    /**
-     * Returns how often the host of a node has answered that nobody listens at the node's port, or {@link #UNTOLD}. Thread: the
-     * pipeline. Must neither block nor allocate.
-     */
+    /** Returns the number of ICMP port-unreachable errors received for a node, or {@link #UNTOLD}. */
     default long refusals(int nodeId) {
         return UNTOLD;
     }
 
-    /** Returns the bytes that wait in the stream of appends to a node, or 0 if this network does not tell. Thread and limits as above. */
+    /** Returns the bytes queued in the append stream to a node, or 0 if the transport does not report this. */
     default long backlogBytes(int nodeId) {
         return 0;
     }

@@ -6,13 +6,14 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of all groups that wait until the applied state of theirs is new enough for them.
+ * Reads, from all groups of a pipeline, that are waiting for their required index to be applied.
  *
- * <p>A fixed number of places, each with a buffer that grows to the longest read it ever held. A place's token carries a
- * generation, so that an answer for a read that was given up meanwhile finds nothing. Thread: the pipeline.
+ * <p>There is a fixed number of slots, each with a buffer that grows to the largest request it has stored. A token
+ * includes the slot's generation, so a late confirmation for an expired read is ignored. Confined to the pipeline
+ * thread.
  */
 final class PendingReads {
-    /** Waiting for the leader to confirm that it leads; no index is known yet. */
+    /** The required index of a read whose ReadIndex confirmation has not arrived yet. */
     private static final long UNCONFIRMED = Long.MAX_VALUE;
 
     private final Place[] places;
@@ -31,7 +32,6 @@ final class PendingReads {
         }
     }
 
-    /** One read. */
     private static final class Place {
         private final ExpandableDirectByteBuffer body = new ExpandableDirectByteBuffer(256);
         private int generation;
@@ -45,11 +45,11 @@ final class PendingReads {
     }
 
     /**
-     * Takes a read.
+     * Adds a read.
      *
-     * @param gate          of the read's group
-     * @param requiredIndex index that must be applied first, or a negative number when it is not known yet
-     * @return token, or -1 when all places are taken
+     * @param gate state of the read's group
+     * @param requiredIndex index that must be applied first, or a negative number if it is not known yet
+     * @return a token, or -1 if all slots are in use
      */
     @HotPath
     long add(InboundSlot slot, ReadGate gate, DirectBuffer body, int offset, long requiredIndex, long deadlineNs) {
@@ -71,7 +71,7 @@ final class PendingReads {
         return ((long) place.generation << 32) | at;
     }
 
-    /** Notes the index that a read must see. An unknown token is ignored: the read was given up. */
+    /** Sets the index that a read must observe. Tokens of expired reads are ignored. */
     @HotPath
     void confirmed(long token, long index) {
         Place place = find(token);
@@ -80,7 +80,7 @@ final class PendingReads {
         }
     }
 
-    /** Refuses a read. An unknown token is ignored. */
+    /** Rejects a read. Unknown tokens are ignored. */
     void failed(long token, RequestSink sink, int reason) {
         Place place = find(token);
         if (place == null || place.gate == null) {
@@ -91,9 +91,9 @@ final class PendingReads {
     }
 
     /**
-     * Releases the reads whose index is applied, and refuses those that waited too long.
+     * Releases reads whose index has been applied and rejects those that have timed out.
      *
-     * @return reads that are no longer pending
+     * @return the number of reads removed
      */
     @HotPath
     int poll(long nowNs, RequestSink sink) {
@@ -119,7 +119,7 @@ final class PendingReads {
         return before - kept;
     }
 
-    /** Returns the number of reads that wait. */
+    /** Returns the number of pending reads. */
     int size() {
         return waitingCount;
     }

@@ -3,10 +3,10 @@ package io.grape.raft.pipeline;
 /**
  * Intervals and limits of a pipeline.
  *
- * @param tickIntervalNs  how often the core looks at its timeouts
- * @param readTimeoutNs   how long a read may wait for its index
- * @param maxPendingReads reads that may wait
- * @param flushBytes      staged bytes from which a batch is written although a force is running
+ * @param tickIntervalNs resolution of the Raft timers
+ * @param readTimeoutNs maximum time a read waits for its index to be applied
+ * @param maxPendingReads maximum number of waiting reads
+ * @param flushBytes staged size at which a batch is written even though a sync is in progress
  */
 public record PipelineConfig(long tickIntervalNs, long readTimeoutNs, int maxPendingReads, int flushBytes) {
     /** Checks the values. */
@@ -16,7 +16,10 @@ public record PipelineConfig(long tickIntervalNs, long readTimeoutNs, int maxPen
         }
     }
 
-    /** Returns values that suit two cores: 1 ms ticks, reads wait 1 s, 1,024 of them, batches of 256 KiB. */
+    /**
+     * Returns defaults suited to two cores: 1 ms ticks, a 1 s read timeout, 1,024 pending reads and a 256 KiB flush
+     * threshold.
+     */
     public static PipelineConfig defaults() {
         return new PipelineConfig(1_000_000, 1_000_000_000, 1024, 256 * 1024);
     }

@@ -1,8 +1,6 @@
 package io.grape.raft.pipeline;
 
-/**
- * What a pipeline counted since it started. Written by the pipeline; another thread may read a value that is a little old.
- */
+/** Pipeline statistics since startup. Written by the pipeline thread; other threads may read slightly stale values. */
 public final class PipelineCounters {
     private volatile long proposals;
     private volatile long refusedProposals;
@@ -17,122 +15,122 @@ public final class PipelineCounters {
     private volatile long malformedFrames;
     private volatile long stoppedLeaders;
 
-    /** Returns commands that became log entries. */
+    /** Returns the number of proposals appended to a log. */
     public long proposals() {
         return proposals;
     }
 
-    /** Returns commands that were refused. */
+    /** Returns the number of rejected proposals. */
     public long refusedProposals() {
         return refusedProposals;
     }
 
-    /** Returns reads that were refused. */
+    /** Returns the number of rejected reads. */
     public long refusedReads() {
         return refusedReads;
     }
 
-    /** Returns journal writes. */
+    /** Returns the number of journal writes. */
     public long flushes() {
         return flushes;
     }
 
-    /** Returns messages to peers that could not leave; Raft repeats them. */
+    /** Returns the number of peer messages that could not be sent. Raft retransmits them. */
     public long unsent() {
         return unsent;
     }
 
-    /** Returns messages dropped because too many waited for the disk; Raft repeats them. */
+    /** Returns the number of messages dropped because too many were waiting for a sync. Raft retransmits them. */
     public long outboxFull() {
         return outboxFull;
     }
 
-    /** Returns events of a kind that the pipeline does not know: a defect. */
+    /** Returns the number of events of an unknown kind. A non-zero value indicates a bug. */
     public long unknownEvents() {
         return unknownEvents;
     }
 
-    /** Returns messages and requests for a group that this pipeline does not have. */
+    /** Returns the number of messages and requests for groups that are not in this pipeline. */
     public long unknownGroups() {
         return unknownGroups;
     }
 
-    /** Returns how often a group was looked at: grows by no more than the groups that something happened to. */
+    /** Returns the number of times a duty cycle processed a group. Idle groups are not visited. */
     public long visits() {
         return visits;
     }
 
-    /** Returns frames of heartbeats, and of answers to them, that were sent. */
+    /** Returns the number of heartbeat and heartbeat reply frames sent. */
     public long frames() {
         return frames;
     }
 
-    /** Returns frames of heartbeats or answers that could not be read. */
+    /** Returns the number of heartbeat and heartbeat reply frames that could not be decoded. */
     public long malformedFrames() {
         return malformedFrames;
     }
 
-    /** Returns how often a node that led groups was given up before their timeout, because its port was closed. */
+    /** Returns the number of leader failures detected by a closed port before the election timeout. */
     public long stoppedLeaders() {
         return stoppedLeaders;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countStoppedLeader() {
         stoppedLeaders++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countProposal() {
         proposals++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countRefusedProposal() {
         refusedProposals++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countRefusedRead() {
         refusedReads++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countFlush() {
         flushes++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countUnsent() {
         unsent++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countOutboxFull() {
         outboxFull++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countUnknownEvent() {
         unknownEvents++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countUnknownGroup() {
         unknownGroups++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countFrames(int sent) {
         frames += sent;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countMalformedFrame() {
         malformedFrames++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countVisits(int groups) {
         visits += groups;
     }

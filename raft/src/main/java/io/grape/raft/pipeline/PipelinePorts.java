@@ -3,10 +3,10 @@ package io.grape.raft.pipeline;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What a pipeline needs from outside.
+ * The external dependencies of a pipeline.
  *
- * @param peers    the way to the other members
- * @param requests the way back to clients
- * @param clock    monotonic, nanoseconds
+ * @param peers sends messages to other members
+ * @param requests receives the outcome of client requests
+ * @param clock monotonic nanosecond clock
  */
 public record PipelinePorts(PeerSender peers, RequestSink requests, NanoClock clock) {}

@@ -6,36 +6,37 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Finds out which group a Raft message is for, before any decoder is put on it.
+ * Reads the routing fields of a Raft message without decoding it.
  *
- * <p>Every Raft message of one group begins its block with the ids of the group and of its sender; a test compares this with the schema.
+ * <p>The block of every single-group Raft message starts with the group id and the sender's node id. A test verifies
+ * this against the schema.
  */
 final class RaftRoute {
     private static final int HEADER = MessageHeaderDecoder.ENCODED_LENGTH;
 
     private RaftRoute() {}
 
-    /** Tells whether the message is long enough to name a group. */
+    /** Returns whether a message of this length is long enough to contain a group id. */
     @HotPath
     static boolean namesGroup(int length) {
         return length >= HEADER + Integer.BYTES;
     }
 
-    /** Returns the template id of a message that is long enough. */
+    /** Returns the SBE template id. The caller must have checked the length. */
     @HotPath
     static int templateId(DirectBuffer message, int offset) {
         return message.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                 & 0xFFFF;
     }
 
-    /** Tells whether a message of one group says that it is from this node. */
+    /** Returns whether a single-group message names the given node as its sender. */
     @HotPath
     static boolean isFrom(int nodeId, DirectBuffer message, int offset, int length) {
         return length >= HEADER + 2 * Integer.BYTES
                 && message.getInt(offset + HEADER + Integer.BYTES, ByteOrder.LITTLE_ENDIAN) == nodeId;
     }
 
-    /** Returns the group id of a message that is long enough. */
+    /** Returns the group id. The caller must have checked the length. */
     @HotPath
     static int groupId(DirectBuffer message, int offset) {
         return message.getInt(offset + HEADER, ByteOrder.LITTLE_ENDIAN);

@@ -1,13 +1,13 @@
 package io.grape.raft.pipeline;
 
-/** What a waiting read must know of its group. Thread: the pipeline. */
+/** The group state that a pending read depends on. Called on the pipeline thread. */
 interface ReadGate {
     /** Returns the index up to which the group's entries are applied. */
     long appliedIndex();
 
-    /** Returns the group's leader as known here, or -1. */
+    /** Returns the node id of the last known leader, or -1. */
     int leaderNodeId();
 
-    /** Returns the group. */
+    /** Returns the group id. */
     int groupId();
 }

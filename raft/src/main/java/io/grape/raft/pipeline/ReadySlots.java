@@ -5,13 +5,14 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Which groups have news for one agent: one bit a slot, set by the consensus agent, taken by that one.
+ * An atomic bit set of the group slots that have updates. The consensus agent sets bits and a single consumer clears
+ * them.
  *
- * <p>The bit is set after the news is published and taken before that is read, both by an atomic operation, so nothing is
- * missed. An idle look costs one read for each 64 groups. Allocates nothing after construction.
+ * <p>A bit is set after the update is published and cleared before it is read, so no update is missed. An idle poll
+ * costs one read per 64 groups. Does not allocate after construction.
  */
 public final class ReadySlots {
-    /** In place of a slot. */
+    /** Returned when no slot is ready. */
     public static final int NONE = -1;
 
     private static final VarHandle WORDS = MethodHandles.arrayElementVarHandle(long[].class);
@@ -23,13 +24,13 @@ public final class ReadySlots {
         words = new long[(slots + Long.SIZE - 1) / Long.SIZE];
     }
 
-    /** Says that a slot has news, or still has. Any thread. */
+    /** Marks a slot as ready. Thread-safe. */
     @HotPath
     public void add(int slot) {
         WORDS.getAndBitwiseOr(words, slot / Long.SIZE, 1L << slot);
     }
 
-    /** Takes the first slot from this one on that has news; returns it, or {@link #NONE}. The one agent only. */
+    /** Clears and returns the first ready slot at or after {@code slot}, or returns {@link #NONE}. Consumer only. */
     @HotPath
     public int takeFrom(int slot) {
         long wanted = -1L << slot;
@@ -49,7 +50,7 @@ public final class ReadySlots {
         return words.length;
     }
 
-    /** Takes the slots of one word: bit {@code i} is slot {@code word * 64 + i}. The one agent only. */
+    /** Clears and returns one word, in which bit {@code i} is slot {@code word * 64 + i}. Consumer only. */
     @HotPath
     long take(int word) {
         return (long) WORDS.getOpaque(words, word) == 0 ? 0 : (long) WORDS.getAndSet(words, word, 0L);

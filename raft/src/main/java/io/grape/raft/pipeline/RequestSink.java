@@ -2,35 +2,35 @@ package io.grape.raft.pipeline;
 
 import org.agrona.DirectBuffer;
 
-/** What the pipeline says of clients' requests. Thread: the pipeline. Must neither block nor allocate. */
+/** Receives the pipeline's decisions on client requests. Called on the pipeline thread; must not block or allocate. */
 public interface RequestSink {
     /** This node does not lead the group. */
     int NOT_LEADER = 1;
 
-    /** Too much is in flight. */
+    /** Too many requests are in flight. */
     int BACK_PRESSURE = 2;
 
-    /** The replica did not reach the asked index in time. */
+    /** The replica did not apply the requested index before the timeout. */
     int INDEX_NOT_REACHED = 3;
 
-    /** The disk has no room for another entry. */
+    /** The disk has no space for another entry. */
     int STORAGE_FULL = 4;
 
-    /** The command is longer than an entry may be. */
+    /** The command exceeds the maximum entry size. */
     int TOO_LARGE = 5;
 
     /**
-     * A request was not taken; nothing of it will happen.
+     * Called when a request is rejected. The request has no effect.
      *
-     * @param reason       one of the constants above
-     * @param leaderNodeId the leader as known here, or -1
+     * @param reason one of this interface's constants
+     * @param leaderNodeId the last known leader, or -1
      */
     void refused(long sessionId, long correlationId, int reason, int leaderNodeId);
 
     /**
-     * The state of a group is new enough for a read.
+     * Called when a group's applied state meets a read's consistency level.
      *
-     * @return false when it cannot be taken now; it is offered again
+     * @return false if the read cannot be accepted now and must be offered again
      */
     boolean readReady(int groupId, DirectBuffer body, int offset, int length);
 }

@@ -3,17 +3,17 @@ package io.grape.raft.pipeline;
 import io.grape.platform.HotPath;
 
 /**
- * Slots that something is to be done for, each once, in the order in which they were added.
+ * An insertion-ordered set of group slots.
  *
- * <p>Adding, testing and clearing cost nothing for the slots that are not in it. Thread: the pipeline. Allocates nothing
- * after construction.
+ * <p>Adding takes constant time, and clearing takes time proportional to the size of the set. Confined to the
+ * pipeline thread. Does not allocate after construction.
  */
 final class SlotSet {
     private final int[] slots;
     private final boolean[] held;
     private int count;
 
-    /** @param capacity number of slots; each is below it */
+    /** @param capacity exclusive upper bound of the slot numbers */
     SlotSet(int capacity) {
         slots = new int[capacity];
         held = new boolean[capacity];
@@ -32,7 +32,7 @@ final class SlotSet {
         return count;
     }
 
-    /** Returns the slot that was added as number {@code i}. */
+    /** Returns the {@code i}-th slot in insertion order. */
     @HotPath
     int get(int i) {
         return slots[i];

@@ -4,13 +4,12 @@ import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /**
- * Says which groups have something due, without a look at those that have not: a hashed timing wheel (Varghese and Lauck
- * 1987, scheme 6) of one bucket a tick, its lists threaded through arrays by slot.
+ * A hashed timing wheel (Varghese and Lauck 1987, scheme 6) that finds the groups with expired timers without
+ * scanning the others. It has one bucket per tick, each a linked list stored in arrays indexed by slot.
  *
- * <p>A slot is in at most one bucket. What is due later than the wheel reaches is put as far as it reaches; so is what was
- * put off after it was scheduled, because moving it would cost more than looking at it once: who is told of a slot too
- * early schedules it again. Nothing is ever told too late by more than a tick. Thread: the pipeline. Allocates nothing
- * after construction.
+ * <p>A slot is in at most one bucket. It fires at most one tick late but may fire early, in which case the caller
+ * reschedules it. That happens when the deadline is beyond the wheel's range, or was postponed, since moving a slot
+ * costs more than one early expiry. Confined to the pipeline thread. Does not allocate after construction.
  */
 final class TickWheel {
     private static final int BUCKETS = 1024;
@@ -28,9 +27,9 @@ final class TickWheel {
     private int linked;
 
     /**
-     * @param slots          number of slots
-     * @param tickIntervalNs resolution
-     * @param nowNs          injected monotonic clock
+     * @param slots number of slots
+     * @param tickIntervalNs timer resolution
+     * @param nowNs current monotonic time
      */
     TickWheel(int slots, long tickIntervalNs, long nowNs) {
         this.originNs = nowNs;
@@ -43,9 +42,9 @@ final class TickWheel {
     }
 
     /**
-     * Makes sure that a slot is told of at its time or before.
+     * Schedules a slot to fire at the deadline or earlier.
      *
-     * @param dueNs when; {@link Long#MAX_VALUE} for never
+     * @param dueNs the deadline, or {@link Long#MAX_VALUE} for none
      */
     @HotPath
     void schedule(int slot, long dueNs) {
@@ -64,17 +63,17 @@ final class TickWheel {
         link(slot, tick);
     }
 
-    /** Returns whether no slot waits for its time. */
+    /** Returns whether no slot is scheduled. */
     @HotPath
     boolean isEmpty() {
         return linked == 0;
     }
 
-    /** Takes out every slot whose tick has come. */
+    /** Moves all expired slots to {@code due}. */
     @HotPath
     void advance(long nowNs, SlotSet due) {
         long target = (nowNs - originNs) / tickIntervalNs;
-        // After a pause longer than a turn of the wheel every bucket is looked at once.
+        // After a pause longer than one revolution, visit each bucket only once.
         long tick = Math.max(currentTick, target - BUCKETS);
         while (tick < target) {
             tick++;

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The safety properties of paper, figure 3, over all replicas, with memory over all of history; and "committed is durable on
- * a quorum", and linearizability of read indices.
+ * Checks the safety properties in figure 3 of the Raft paper across all replicas and the whole run. Also checks that
+ * committed entries are durable on a quorum and that read indices are linearizable.
  */
 final class ClusterChecker {
     private record Position(long index, long term) {}
@@ -37,7 +37,7 @@ final class ClusterChecker {
         this.replicas = replicas;
     }
 
-    /** Watches a replica's log: log matching and leader append-only. */
+    /** Checks Log Matching and Leader Append-Only on every change to the replica's log. */
     void watch(SimReplica replica) {
         replica.log.listener(new MemoryLog.Listener() {
             @Override
@@ -62,7 +62,7 @@ final class ClusterChecker {
             Integer other = leaders.putIfAbsent(group.term(), replica.nodeId);
             require(other == null || other == replica.nodeId, "election safety: two leaders in " + group.term());
             if (other == null) {
-                // Not what was committed in higher terms: it may have heard late of its votes.
+                // Ignore entries committed in higher terms, because this leader's votes may have arrived late.
                 int through = committedThrough.headMap(group.term()).values().stream()
                         .mapToInt(Integer::intValue)
                         .max()
@@ -83,15 +83,15 @@ final class ClusterChecker {
             checkCommit(replica, index);
         }
         replica.checkedCommit = group.commitIndex();
-        require(group.counters().commitConflicts() == 0, "an append contradicts a commit at node " + replica.nodeId);
+        require(group.counters().commitConflicts() == 0, "append conflicts with a committed entry on node " + replica.nodeId);
         for (int i = 0; i < replica.out.reads().confirmedCount(); i++) {
             Long floor = readFloors.remove(replica.out.reads().confirmedToken(i));
-            require(floor != null, "a read came back twice");
+            require(floor != null, "read completed twice");
             require(replica.out.reads().confirmedIndex(i) >= floor, "stale read below " + floor);
             confirmedReads++;
         }
         for (int i = 0; i < replica.out.reads().failedCount(); i++) {
-            require(readFloors.remove(replica.out.reads().failedToken(i)) != null, "a read came back twice");
+            require(readFloors.remove(replica.out.reads().failedToken(i)) != null, "read completed twice");
         }
     }
 
@@ -107,7 +107,7 @@ final class ClusterChecker {
         require(
                 isOnMajority(index, term, membership.incomingCount(), membership::incoming)
                         && isOnMajority(index, term, membership.outgoingCount(), membership::outgoing),
-                "committed without a quorum of disks: " + index + "@" + term + " " + membership);
+                "committed entry is not durable on a quorum: " + index + "@" + term + " " + membership);
     }
 
     private boolean isOnMajority(long index, long term, int voters, IntUnaryOperator voter) {
@@ -115,14 +115,14 @@ final class ClusterChecker {
         for (int i = 0; i < voters; i++) {
             MemoryLog log = replicas.get(voter.applyAsInt(i)).log;
             boolean held = log.durableTermAt(index) == term || log.durableMarkIndex() >= index;
-            // A disk that was wiped since had it durably when it acknowledged it.
+            // Storage that was wiped later still counts: the entry was durable when it was acknowledged.
             held |= replicas.get(voter.applyAsInt(i)).lostDisks.stream().anyMatch(d -> d.durableTermAt(index) == term);
             holders += held ? 1 : 0;
         }
         return voters == 0 || holders >= Quorum.majority(voters);
     }
 
-    /** What a snapshot must hold: the terms of all entries up to its index. */
+    /** Returns the expected snapshot contents: the terms of all entries up to the index. */
     byte[] snapshotBytes(long index) {
         ByteBuffer bytes = ByteBuffer.allocate((int) index * BYTES_PER_ENTRY);
         for (int i = 0; i < index; i++) {
@@ -135,8 +135,8 @@ final class ClusterChecker {
         MemorySnapshots.Snapshot snapshot = replica.snapshots.newest();
         require(
                 Arrays.equals(snapshot.bytes(), snapshotBytes(snapshot.index())),
-                "node " + replica.nodeId + " installed another state at " + snapshot.index());
-        require(replica.log.lastIndex() >= snapshot.index(), "snapshot installed and log not reset");
+                "node " + replica.nodeId + " installed a snapshot with wrong contents at index " + snapshot.index());
+        require(replica.log.lastIndex() >= snapshot.index(), "log was not reset after snapshot installation");
         installedSnapshots++;
     }
 
@@ -148,7 +148,10 @@ final class ClusterChecker {
         readFloors.put(token, (long) committedTerms.size());
     }
 
-    /** A lease answers at once, so its index must already cover every commit. */
+    /**
+     * Checks that the index of a lease read covers every committed entry, since the read is served without
+     * confirmation.
+     */
     void leaseRead(SimReplica replica, long nowNs) {
         long index = replica.group.leaseReadIndex(nowNs);
         if (index != RaftGroup.NO_LEASE) {

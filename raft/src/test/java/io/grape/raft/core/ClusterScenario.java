@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The behaviour that a user of a cluster sees, on a virtual network without random faults. */
+/** Tests end-to-end cluster behavior on a simulated network with scripted faults. */
 class ClusterScenario {
     private static final byte[] PAYLOAD = {1, 2, 3};
 
@@ -33,7 +33,7 @@ class ClusterScenario {
                 .count();
     }
 
-    /** Cuts two sides off from each other. */
+    /** Partitions the given replicas from the rest of the cluster. */
     private static void split(SimCluster cluster, List<SimReplica> side) {
         for (SimReplica a : side) {
             for (SimReplica b : cluster.replicas) {
@@ -246,7 +246,7 @@ class ClusterScenario {
         long before = cluster.checker.committed();
         cluster.propose(second, PAYLOAD);
         cluster.run(500);
-        assertThat(cluster.checker.committed()).as("two of five").isEqualTo(before);
+        assertThat(cluster.checker.committed()).as("two of five nodes are not a quorum").isEqualTo(before);
         assertThat(leaders(cluster)).isZero();
         cluster.heal();
         cluster.makeProgress();
@@ -275,7 +275,7 @@ class ClusterScenario {
     @DisplayName("long run: a day without a fault")
     @Tag("slow")
     void aLeaderStaysForASimulatedDay() {
-        // The timing of a node by default. A step is a heartbeat's interval, so a day is 1,728,000 of them.
+        // Uses the default node timing. Each step is one heartbeat interval, so a day takes 1,728,000 steps.
         RaftTiming usual = new RaftTiming(400 * SimCluster.MS, 50 * SimCluster.MS, 20 * SimCluster.MS, 4);
         SimCluster cluster = new SimCluster(3, 3, usual, 6, RaftRules.PAPER);
         cluster.stepNs(50 * SimCluster.MS);
@@ -324,7 +324,7 @@ class ClusterScenario {
         long index = cluster.proposeUntilTaken();
         cluster.runWithLoad(300);
         assertThat(cluster.checker.committed())
-                .as("neither who left nor who learns is needed")
+                .as("commits need neither the removed node nor the learner")
                 .isGreaterThan(index);
     }
 
@@ -366,7 +366,7 @@ class ClusterScenario {
         cluster.propose(leader, PAYLOAD);
         cluster.run(1_000);
         assertThat(cluster.checker.committed())
-                .as("an empty disk under an old name is no second copy")
+                .as("a wiped node must not count towards the quorum")
                 .isEqualTo(before);
         assertThat(leader.group.counters().oldIncarnations()).isPositive();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An owner that calls a replica only when something is due sees what one sees that calls it all the time. */
+/** Verifies that ticking a replica only at its reported deadlines is equivalent to ticking it continuously. */
 class DueTimeTest {
     @Test
     void aFollowerIsDueWhenItsElectionIs() {
@@ -42,7 +42,7 @@ class DueTimeTest {
                 break;
             }
         }
-        assertThat(sends).as("heartbeats and repeats").isGreaterThan(3);
+        assertThat(sends).as("heartbeats and retransmissions").isGreaterThan(3);
         assertThat(leader.group.roleReason()).isEqualTo(RoleReason.QUORUM_LOST);
     }
 

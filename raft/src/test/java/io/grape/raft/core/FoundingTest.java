@@ -9,7 +9,7 @@ import io.grape.raft.core.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A group that is made while its node runs: one replica without members becomes its only voter. */
+/** Tests creating a group at runtime, where an empty replica becomes the only voter. */
 class FoundingTest {
     private static final long DISK = 100;
 
@@ -50,7 +50,7 @@ class FoundingTest {
         replica.durable();
         replica.restart();
         assertThat(replica.group.membership()).isEqualTo(Membership.ofVoters(List.of(0)));
-        assertThat(replica.group.found(replica.nowNs)).as("there is a past").isFalse();
+        assertThat(replica.group.found(replica.nowNs)).as("the log is not empty").isFalse();
         replica.awaitElection();
         replica.durable();
         assertThat(replica.group.role()).isEqualTo(Role.LEADER);
@@ -78,10 +78,10 @@ class FoundingTest {
         assertThat(leader.group.hasHeard(1, 1_000 * MS, leader.nowNs + 2_000 * MS))
                 .isFalse();
         assertThat(leader.group.hasHeard(7, 1_000 * MS, leader.nowNs))
-                .as("no member")
+                .as("not a member")
                 .isFalse();
         assertThat(new TestReplica(3).group.hasHeard(1, 1_000 * MS, 0))
-                .as("no leader")
+                .as("not the leader")
                 .isFalse();
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Heartbeats in frames, one replica at a time. */
+/** Tests coalesced heartbeats on a single replica. */
 class HeartbeatTest {
     private static final RaftTiming LEASES = new RaftTiming(100 * MS, 20 * MS, 10 * MS, 4, 80);
 
@@ -46,7 +46,7 @@ class HeartbeatTest {
         leader.accepted(1, index, 3);
         assertThat(leader.group.commitIndex()).isEqualTo(index);
         assertThat(leader.beats())
-                .as("the commit that its answer made, and the round of the read")
+                .as("the new commit index and the read round")
                 .containsExactly("to 1 term 1 2@1 request 4 read 1", "to 2 term 1 2@1 request 4 read 1");
         leader.answer(2, 1, 4, 1);
         assertThat(leader.confirmed).containsExactly("9 at " + (index - 1));
@@ -88,14 +88,14 @@ class HeartbeatTest {
     @Test
     void aHeartbeatCommitsOnlyAnEntryOfTheSameTerm() {
         long[][] cases = {
-            // index, term of the leader's entry there, commit afterwards
+            // index, term of the leader's entry, expected commit index
             {2, 1, 2}, {2, 2, 0}, {9, 1, 0}, {3, 3, 3}, {0, 0, 0}
         };
         for (long[] c : cases) {
             TestReplica follower = new TestReplica(3).holding(new HardState(3, -1, 0), 1, 1, 3);
             follower.heartbeat(1, 3, c[0], c[1], 1, 0);
             assertThat(follower.group.commitIndex()).as("%d@%d", c[0], c[1]).isEqualTo(c[2]);
-            assertThat(follower.answers()).as("it lives whatever its log holds").hasSize(1);
+            assertThat(follower.answers()).as("the follower responds even if its log does not match").hasSize(1);
         }
     }
 
@@ -126,7 +126,7 @@ class HeartbeatTest {
         assertThat(follower.group.counters().malformed()).isEqualTo(2);
         follower.heartbeat(0, 1, 0, 0, 1, 0);
         assertThat(follower.group.counters().foreign())
-                .as("its own id as the source")
+                .as("the sender id equals the local node id")
                 .isEqualTo(1);
     }
 }

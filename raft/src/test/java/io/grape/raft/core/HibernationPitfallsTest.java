@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What can go wrong when groups share heartbeats and rest; the rows follow those of other systems' pitfalls. */
+/** Tests pitfalls of heartbeat coalescing and hibernation. See {@link InjectedBug} for the numbering. */
 class HibernationPitfallsTest extends PitfallTests {
     @Test
     void pitfall38AFollowerThatRestsStandsWhenItsLeadersNodeIsLost() {
@@ -25,7 +25,7 @@ class HibernationPitfallsTest extends PitfallTests {
         leader.accepted(2, 1, 1);
         leader.tick(100 * MS);
         assertThat(leader.group.holdsLease(leader.nowNs)).isFalse();
-        // Request ids begin anew with each term, so an answer of an older one may name a request of this one.
+        // Request ids restart in each term, so a response from an older term can match a current request id.
         long requestId = leader.group.state().peers.find(1).lastRequestId();
         leader.answer(1, leader.group.term() - 1, requestId, 0);
         assertThat(leader.group.holdsLease(leader.nowNs)).isFalse();

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group that works now and then and rests in between, under faults from one seed. */
+/** Tests a group that alternates between load and hibernation under seeded faults. */
 class HibernationScenario {
     private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 60);
     private static final SimFaults SOME = new SimFaults(20, 20, 8, 1, 2, 4, 0);
 
-    /** Seeds that are multiples of four let the group rest. */
+    /** Creates a cluster with hibernation, which {@link SimCluster} enables for seeds that are multiples of four. */
     private static SimCluster cluster(int size, long seed, RaftRules rules) {
         return new SimCluster(size, size, SimCluster.LEASES, seed * 4, rules);
     }
@@ -51,12 +51,12 @@ class HibernationScenario {
                 cluster.heal();
                 cluster.makeProgress();
                 idle(cluster, 600);
-                assertThat(allRest(cluster)).as("it rests at the end").isTrue();
+                assertThat(allRest(cluster)).as("the group hibernates at the end").isTrue();
             } catch (RuntimeException | AssertionError e) {
                 fail("R=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
             }
         }
-        assertThat(rests).as("rounds in which all replicas rested").isGreaterThan(SEEDS);
+        assertThat(rests).as("rounds in which all replicas hibernated").isGreaterThan(SEEDS);
     }
 
     @Test
@@ -68,7 +68,7 @@ class HibernationScenario {
             cluster.awaitCommit(index);
             idle(cluster, 5_000);
             assertThat(allRest(cluster)).as("seed %d", seed).isTrue();
-            assertThat(cluster.leader()).as("five idle seconds change nothing").isSameAs(leader);
+            assertThat(cluster.leader()).as("the leader is unchanged after five idle seconds").isSameAs(leader);
             cluster.crash(leader.nodeId);
             idle(cluster, 1_500);
             assertThat(cluster.leader()).as("seed %d", seed).isNotNull().isNotSameAs(leader);
@@ -84,7 +84,7 @@ class HibernationScenario {
         cluster.crash(leader.nodeId);
         idle(cluster, 5_000);
         assertThat(cluster.leader())
-                .as("the bug shows, so the test above can see it")
+                .as("the injected bug prevents an election")
                 .isNull();
     }
 
@@ -96,7 +96,7 @@ class HibernationScenario {
         long before = cluster.packetsSent();
         idle(cluster, 1_000);
         assertThat(cluster.packetsSent() - before)
-                .as("a frame and an answer for each of two peers, fifty times")
+                .as("up to 50 heartbeats and responses for each of two peers")
                 .isBetween(150L, 200L);
     }
 }

@@ -26,37 +26,37 @@ class HibernationTest {
         return List.of(
                 wakes("a proposal", leader -> assertThat(leader.propose(1)).isPositive()),
                 wakes("a linearizable read", leader -> leader.group.readIndex(1, leader.nowNs, leader.out)),
-                wakes("a transfer", leader -> leader.group.transferLeadership(1, leader.nowNs)),
+                wakes("a leadership transfer", leader -> leader.group.transferLeadership(1, leader.nowNs)),
                 wakes(
-                        "a change of members",
+                        "a membership change",
                         leader -> leader.group.changeMembership(
                                 Membership.of(List.of(0, 1, 2), List.of(3)), leader.nowNs)),
                 wakes(
-                        "a pre-vote of a follower that missed something",
+                        "a pre-vote request",
                         leader -> leader.voteRequest(2, 2, 1, 1, true, false)),
-                wakes("a repeated answer to an append", leader -> leader.accepted(1, 1, 1)),
-                wakes("a follower that woke", leader -> leader.answer(1, 1, 0, 0, BeatState.WOKEN)),
-                wakes("a leader of a newer term", leader -> leader.heartbeat(1, 2, 1, 1, 1, 0)),
-                wakes("an answer of a newer term", leader -> leader.answer(1, 2, 3, 0)),
+                wakes("a duplicate append response", leader -> leader.accepted(1, 1, 1)),
+                wakes("a wake-up from a follower", leader -> leader.answer(1, 1, 0, 0, BeatState.WOKEN)),
+                wakes("a heartbeat with a higher term", leader -> leader.heartbeat(1, 2, 1, 1, 1, 0)),
+                wakes("a response with a higher term", leader -> leader.answer(1, 2, 3, 0)),
                 wakes(
                         "the loss of a follower's node",
                         leader -> assertThat(leader.group.onNodeGone(2, leader.nowNs))
                                 .isTrue()),
                 rests(
-                        "a follower that says again that it rests",
+                        "a duplicate hibernation acknowledgement",
                         leader -> leader.answer(1, 1, 4, 0, BeatState.HIBERNATING)),
                 rests(
-                        "the loss of a node that is no member",
+                        "the loss of a non-member node",
                         leader -> assertThat(leader.group.onNodeGone(9, leader.nowNs))
                                 .isFalse()),
-                rests("a read by the lease that it has no more", leader -> {
+                rests("a read with an expired lease", leader -> {
                     leader.nowNs += 100 * MS;
                     assertThat(leader.group.leaseReadIndex(leader.nowNs)).isEqualTo(RaftGroup.NO_LEASE);
                 }),
-                rests("ten minutes", leader -> leader.tick(600_000 * MS)));
+                rests("ten idle minutes", leader -> leader.tick(600_000 * MS)));
     }
 
-    @ParameterizedTest(name = "{0}: rests={2}")
+    @ParameterizedTest(name = "{0}: hibernating={2}")
     @MethodSource("whatHappensToALeader")
     void aRestingLeader(String what, Consumer<TestReplica> event, boolean restsOn) {
         TestReplica leader = Resting.leader(RaftRules.PAPER);
@@ -67,26 +67,26 @@ class HibernationTest {
             assertThat(leader.group.nextDueNs()).isLessThan(Long.MAX_VALUE);
             List<Sent> sent = leader.end();
             assertThat(sent.size() + leader.beats().size())
-                    .as("it speaks to its peers at once")
+                    .as("the leader contacts its peers immediately")
                     .isPositive();
         }
     }
 
     static List<Arguments> whatHappensToAFollower() {
         return List.of(
-                wakes("an entry", follower -> follower.append(1, 1, 1, 1, 1, 1)),
-                wakes("a heartbeat of a leader that is awake", follower -> follower.heartbeat(1, 1, 1, 1, 8, 0)),
-                wakes("a heartbeat of a newer leader", follower -> follower.heartbeat(2, 2, 1, 1, 1, 0)),
+                wakes("an append", follower -> follower.append(1, 1, 1, 1, 1, 1)),
+                wakes("a heartbeat from an awake leader", follower -> follower.heartbeat(1, 1, 1, 1, 8, 0)),
+                wakes("a heartbeat with a higher term", follower -> follower.heartbeat(2, 2, 1, 1, 1, 0)),
                 wakes(
                         "a pre-vote",
                         follower -> assertThat(follower.voteRequest(2, 2, 1, 1, true, false))
-                                .as("which is refused: the leader's node lives")
+                                .as("ignored while the leader's node is alive")
                                 .isEmpty()),
                 wakes(
-                        "a vote",
+                        "a vote request",
                         follower -> assertThat(follower.voteRequest(2, 2, 1, 1, false, false))
                                 .isEmpty()),
-                wakes("the leader's wish that it stands", follower -> follower.timeoutNow(1, 1)),
+                wakes("a TimeoutNow request", follower -> follower.timeoutNow(1, 1)),
                 wakes(
                         "the loss of the leader's node",
                         follower -> assertThat(follower.group.onNodeGone(1, follower.nowNs))
@@ -96,17 +96,17 @@ class HibernationTest {
                         follower -> assertThat(follower.group.onNodeGone(2, follower.nowNs))
                                 .isFalse()),
                 rests(
-                        "the leader's word that it rests",
+                        "a repeated hibernation request",
                         follower -> follower.heartbeat(1, 1, 1, 1, 8, 0, BeatState.HIBERNATING)),
                 rests(
-                        "a proposal that it cannot take",
+                        "a rejected proposal",
                         follower -> assertThat(follower.propose(1)).isEqualTo(RaftGroup.NOT_LEADER)),
                 rests(
-                        "ten minutes",
+                        "ten idle minutes",
                         follower -> assertThat(follower.tick(600_000 * MS)).isEmpty()));
     }
 
-    @ParameterizedTest(name = "{0}: rests={2}")
+    @ParameterizedTest(name = "{0}: hibernating={2}")
     @MethodSource("whatHappensToAFollower")
     void aRestingFollower(String what, Consumer<TestReplica> event, boolean restsOn) {
         TestReplica follower = Resting.follower(RaftRules.PAPER);
@@ -114,7 +114,7 @@ class HibernationTest {
         event.accept(follower);
         assertThat(follower.group.isHibernating()).isEqualTo(restsOn);
         if (!restsOn) {
-            assertThat(follower.group.nextDueNs()).as("its timer runs").isLessThan(follower.nowNs + 300 * MS);
+            assertThat(follower.group.nextDueNs()).as("the election timer is running").isLessThan(follower.nowNs + 300 * MS);
         }
     }
 
@@ -127,13 +127,13 @@ class HibernationTest {
         follower = Resting.follower(RaftRules.PAPER);
         follower.answers();
         follower.append(1, 1, 1, 1, 1, 1);
-        assertThat(follower.answers()).as("the leader itself woke it").isEmpty();
+        assertThat(follower.answers()).as("no wake-up is sent if the leader woke the follower").isEmpty();
     }
 
     @Test
     void aFollowerRestsOnlyIfItsLogIsTheLeadersAndCommitted() {
         long[][] cases = {
-            // entries here, index, term there, rests
+            // local entries, heartbeat index, term at that index, expected to hibernate
             {1, 1, 1, 1}, {2, 1, 1, 0}, {1, 2, 1, 0}, {1, 1, 2, 0}, {0, 0, 0, 1}
         };
         for (long[] c : cases) {
@@ -144,7 +144,7 @@ class HibernationTest {
             follower.durable();
             follower.heartbeat(1, 2, c[1], c[2], 5, 0, BeatState.HIBERNATING);
             assertThat(follower.group.isHibernating())
-                    .as("%d entries, asked to rest at %d@%d", c[0], c[1], c[2])
+                    .as("%d entries, hibernation requested at %d@%d", c[0], c[1], c[2])
                     .isEqualTo(c[3] == 1);
             assertThat(follower.answers().getFirst().endsWith("HIBERNATING")).isEqualTo(c[3] == 1);
         }
@@ -193,7 +193,7 @@ class HibernationTest {
         leader.answer(1, 1, old, 0, BeatState.HIBERNATING);
         leader.answer(2, 1, old, 0, BeatState.HIBERNATING);
         assertThat(leader.group.isHibernating())
-                .as("nobody answered the new wish")
+                .as("no peer acknowledged the new request")
                 .isFalse();
     }
 
@@ -232,7 +232,7 @@ class HibernationTest {
             standing[(int) ((waitNs - 20 * MS) * 8 / (100 * MS + 1))]++;
         }
         for (int share : standing) {
-            assertThat(share).as("of 400 in an eighth of the election timeout").isBetween(25, 80);
+            assertThat(share).as("elections (of 400) per eighth of the election timeout").isBetween(25, 80);
         }
     }
 
@@ -260,10 +260,10 @@ class HibernationTest {
         leader.tick(99 * MS);
         assertThat(leader.group.role()).isEqualTo(Role.LEADER);
         leader.tick(2 * MS);
-        assertThat(leader.group.roleReason()).as("nobody answered").isEqualTo(RoleReason.QUORUM_LOST);
+        assertThat(leader.group.roleReason()).as("no peer responded").isEqualTo(RoleReason.QUORUM_LOST);
     }
 
-    /** Whoever rests is alive, or the group would have been woken, and holds all of the log. */
+    /** A hibernating peer has the entire log and must be alive, since its failure would have woken the leader. */
     @Test
     void aRestingLeaderCountsItsPeersAsHeardAndMayHandOverToThem() {
         TestReplica leader = Resting.leader(RaftRules.PAPER);

@@ -3,7 +3,10 @@ package io.grape.raft.core;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.quorum.Quorum;
 
-/** A known bug of another system, re-created by breaking one rule; the number is its row in the list of pitfalls. */
+/**
+ * Known bugs of Raft implementations, each reproduced by overriding one rule. The number selects the
+ * {@code pitfallNN} tests that should detect the bug; 0 selects the {@code regression} tests.
+ */
 enum InjectedBug {
     VOTE_ANSWERED_BEFORE_DURABLE(1, new RaftRules() {
         @Override
@@ -227,7 +230,7 @@ enum InjectedBug {
             return true;
         }
     }),
-    /** What was sent is taken for delivered, although the session that carried it is gone. */
+    /** The leader assumes that appends were delivered, although their transport session was lost. */
     NEW_SESSION_IS_TRUSTED(33, new RaftRules() {
         @Override
         boolean conflictCounts(boolean answersStandingRequest) {
@@ -270,14 +273,14 @@ enum InjectedBug {
             return true;
         }
     }),
-    /** The ancestor cleared its vote inside a term. */
+    /** Regression: an earlier implementation cleared its vote within a term. */
     TWO_VOTES_IN_A_TERM(0, new RaftRules() {
         @Override
         boolean mayVote(int votedFor, int candidate) {
             return true;
         }
     }),
-    /** The ancestor's handlers always answered true. */
+    /** Regression: an earlier implementation granted every vote request. */
     VOTE_FOR_A_SHORTER_LOG(0, new RaftRules() {
         @Override
         boolean isUpToDate(long candidateLastTerm, long candidateLastIndex, long lastTerm, long lastIndex) {

@@ -13,7 +13,9 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Puts every known bug back, one at a time, and asks who notices: the test of its row, and the seeded schedules. */
+/**
+ * Mutation test that injects each known bug and verifies that its pitfall test or a seeded fault schedule detects it.
+ */
 @Tag("slow")
 class InjectedBugsScenario {
     private static final List<Supplier<PitfallTests>> PITFALL_TESTS = List.of(
@@ -46,20 +48,23 @@ class InjectedBugsScenario {
                     byTest.isEmpty() ? "no" : "yes",
                     bySchedule.isEmpty() ? "no" : bySchedule));
         }
-        // Or a world that nobody survives would count as one that finds every bug.
+        // Control run: a schedule that always fails would otherwise appear to detect every bug.
         assertThat(killedBySchedule(RaftRules.PAPER))
-                .as("the rules as published, in the same worlds")
+                .as("the unmodified rules pass the same schedules")
                 .isEmpty();
         int total = InjectedBug.values().length;
         System.out.printf(
-                "%s%d of %d injected bugs killed, %d of them by schedules alone (%d seeds a world)%n",
+                "%s%d of %d injected bugs killed, %d of them by schedules alone (%d seeds per schedule)%n",
                 report, total - survivors.size(), total, bySchedules, SEEDS);
         assertThat(survivors).isEmpty();
     }
 
-    /** Runs the pitfall tests with the rule broken; those of another row may fail too. */
+    /**
+     * Runs the bug's pitfall tests with the bug injected. Returns the name of the first failing test, or an empty
+     * string.
+     */
     private static String killedByTestOfItsRow(InjectedBug bug) {
-        String prefix = bug.row == 0 ? "ancestor" : String.format(Locale.ROOT, "pitfall%02d", bug.row);
+        String prefix = bug.row == 0 ? "regression" : String.format(Locale.ROOT, "pitfall%02d", bug.row);
         for (Supplier<PitfallTests> kind : PITFALL_TESTS) {
             List<Method> methods = Arrays.stream(kind.get().getClass().getDeclaredMethods())
                     .filter(m ->
@@ -73,8 +78,7 @@ class InjectedBugsScenario {
                     method.invoke(test);
                 } catch (InvocationTargetException e) {
                     if (e.getCause() instanceof VirtualMachineError error) {
-                        // A test that a bug can only kill by filling the heap notices nothing, and takes the runner
-                        // with it.
+                        // Running out of memory does not count as detection, and would break the test runner.
                         throw error;
                     }
                     return method.getName();
@@ -97,7 +101,7 @@ class InjectedBugsScenario {
                     SimCluster busy = new SimCluster(5, voters, SimCluster.LEASES, seed, rules);
                     death = run(busy, SimFaults.BUSY);
                 }
-                // Two voters without one of their disks are no quorum, whatever the rules.
+                // A two-voter group loses its quorum when one node is wiped, even with correct rules.
                 if (death.isEmpty() && voters > 2) {
                     SimCluster disks = SimCluster.ofDisks(voters, voters, seed, rules);
                     death = run(disks, SimFaults.WIPES);

@@ -11,7 +11,10 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Node 0 leads; nodes 1 and 2 vote and node 3 learns, and each answers at once. */
+/**
+ * Tests slow start for learners. Node 0 is the leader, nodes 1 and 2 are voters, and node 3 is a learner. All respond
+ * immediately.
+ */
 class LearnerCatchUpTest {
     private static final int LEARNER = 3;
     private static final int PAYLOAD_BYTES = 1024 - SlowStart.ENTRY_BYTES;
@@ -39,7 +42,7 @@ class LearnerCatchUpTest {
         }
     }
 
-    /** An entry counts as a KiB. */
+    /** Proposes entries that each count as 1 KiB against the rate limit. */
     private void write(int entries) {
         for (int i = 0; i < entries; i++) {
             assertThat(leader.propose(PAYLOAD_BYTES)).isPositive();

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Rows 28 and 31: lost, wiped and rolled-back disks. Node 0 runs on disk 100; the peers' disks are 101 and 102. */
+/**
+ * Tests pitfalls 28 and 31: corrupt, wiped and rolled-back storage. Node 0 has storage id 100; its peers have 101 and
+ * 102.
+ */
 class LivesPitfallsTest extends PitfallTests {
     private static final long DISK = 100;
     private static final long LIFE = Incarnation.of(1, 5);
@@ -34,7 +37,7 @@ class LivesPitfallsTest extends PitfallTests {
                 new NodeLife(DISK, LIFE, formation, false));
     }
 
-    /** A replica that has heard its peers, each on its own disk. */
+    /** Creates a replica that has completed the identity handshake with all peers. */
     private TestReplica formed(int size) {
         TestReplica replica = onNewDisk(size);
         for (int peer = 1; peer < size; peer++) {
@@ -50,13 +53,13 @@ class LivesPitfallsTest extends PitfallTests {
         return replica.introduction(peer, LifeVerdict.KNOWN, DISK, LIFE);
     }
 
-    /** From here on messages come from this peer's own disk. */
+    /** Makes subsequent messages carry this peer's storage id and incarnation. */
     private static void as(TestReplica replica, int peer) {
         replica.diskId = DISK + peer;
         replica.incarnation = Incarnation.of(1, peer);
     }
 
-    /** A leader of three whose members are bound to disks 100, 101 and 102, all of it committed. */
+    /** Creates the leader of three members whose bindings to storage ids 100, 101 and 102 are committed. */
     private TestReplica boundLeader() {
         TestReplica leader = formed(3);
         leader.awaitElection();
@@ -66,7 +69,7 @@ class LivesPitfallsTest extends PitfallTests {
         leader.durable();
         assertThat(leader.group.role()).isEqualTo(Role.LEADER);
         acceptedByAll(leader, 1);
-        assertThat(leader.group.lastIndex()).as("the disks are bound").isEqualTo(2);
+        assertThat(leader.group.lastIndex()).as("the storage ids are bound").isEqualTo(2);
         leader.durable();
         acceptedByAll(leader, 2);
         assertThat(leader.group.commitIndex()).isEqualTo(2);
@@ -121,7 +124,7 @@ class LivesPitfallsTest extends PitfallTests {
         replica.durable();
         replica.restart();
         assertThat(replica.group.state().lives.isJoined())
-                .as("it stays so over restarts")
+                .as("the bootstrap survives a restart")
                 .isTrue();
     }
 
@@ -156,7 +159,7 @@ class LivesPitfallsTest extends PitfallTests {
         confirm(replica, 1);
         replica.tick(MS);
         assertThat(replica.group.state().lives.isJoined())
-                .as("the absent one gets an election timeout")
+                .as("the absent member has an election timeout to respond")
                 .isFalse();
         replica.tick(100 * MS);
         assertThat(replica.group.state().lives.isJoined()).isTrue();
@@ -168,14 +171,14 @@ class LivesPitfallsTest extends PitfallTests {
         as(replica, 1);
         replica.incarnation = Incarnation.of(2, 9);
         assertThat(replica.append(1, 1, 0, 0, 0))
-                .as("the first message is repeated")
+                .as("the first message is dropped")
                 .isEmpty();
         replica.durable();
         assertThat(only(replica.append(1, 1, 0, 0, 0), Sent.AppendReply.class)).hasSize(1);
         replica.restart();
         as(replica, 1);
         assertThat(replica.append(1, 1, 0, 0, 0))
-                .as("an earlier life, after our restart")
+                .as("an earlier incarnation is rejected after a local restart")
                 .isEmpty();
         assertThat(replica.group.counters().oldIncarnations()).isEqualTo(1);
     }
@@ -207,7 +210,7 @@ class LivesPitfallsTest extends PitfallTests {
         replica.incarnation = Incarnation.of(9, 9);
         replica.awaitElection();
         replica.voteReply(1, 1, true, true);
-        assertThat(replica.group.role()).as("its promise does not count").isEqualTo(Role.PRE_CANDIDATE);
+        assertThat(replica.group.role()).as("the pre-vote is not counted").isEqualTo(Role.PRE_CANDIDATE);
         replica.tick(300 * MS);
         assertThat(replica.voteRequest(1, 1, 0, 0, false, false)).isEmpty();
         assertThat(replica.group.counters().otherDisks()).isEqualTo(2);
@@ -225,7 +228,7 @@ class LivesPitfallsTest extends PitfallTests {
         replica.diskId = 201;
         assertThat(one(replica.voteRequest(1, 1, 9, 1, false, false), Sent.VoteReply.class)
                         .granted())
-                .as("asked in the same name and term")
+                .as("same node id and term, different storage id")
                 .isFalse();
     }
 
@@ -238,7 +241,7 @@ class LivesPitfallsTest extends PitfallTests {
                 .hasSize(1);
         assertThat(one(behind.voteRequest(1, 5, 9, 4, false, true), Sent.VoteReply.class)
                         .granted())
-                .as("its log is newer, and so may be its configuration")
+                .as("a newer log may contain a newer configuration")
                 .isTrue();
     }
 
@@ -269,7 +272,7 @@ class LivesPitfallsTest extends PitfallTests {
         added.durable();
         added.appendConfiguration(1, 1, 0, 0, bound.withDisk(0, DISK));
         assertThat(added.group.state().lives.isJoined())
-                .as("taken in through the log")
+                .as("admitted by a configuration entry")
                 .isTrue();
     }
 
@@ -311,7 +314,7 @@ class LivesPitfallsTest extends PitfallTests {
         leader.propose(8);
         leader.durable();
         leader.accepted(1, 3, leader.group.state().peers.find(1).lastRequestId());
-        assertThat(leader.group.commitIndex()).as("it counts no more").isEqualTo(2);
+        assertThat(leader.group.commitIndex()).as("the excluded peer does not count towards the quorum").isEqualTo(2);
     }
 
     @Test
@@ -341,7 +344,7 @@ class LivesPitfallsTest extends PitfallTests {
         assertThat(replica.timeoutNow(1, 2)).isEmpty();
         replica.append(1, 3, 2, 1, 3, 2);
         assertThat(replica.group.commitIndex()).isEqualTo(3);
-        assertThat(replica.log.isUnderRepair()).as("one more was there").isTrue();
+        assertThat(replica.log.isUnderRepair()).as("one entry is still missing").isTrue();
         Sent.AppendReply reply = one(replica.append(1, 3, 3, 2, 4, 2), Sent.AppendReply.class);
         assertThat(reply.matchIndex()).isEqualTo(4);
         assertThat(replica.log.isUnderRepair()).isFalse();
@@ -364,7 +367,7 @@ class LivesPitfallsTest extends PitfallTests {
         leader.lossKnown = 1;
         List<Sent> sent = leader.conflict(1, probe, -1, 1);
         assertThat(to(sent, 1, Sent.Append.class).prevLogIndex())
-                .as("repaired from the start")
+                .as("replication restarts at the first entry")
                 .isZero();
         TestReplica damaged = replica(3).holding(new HardState(2, -1, 0), 1, 1);
         damaged.log.damage(1);

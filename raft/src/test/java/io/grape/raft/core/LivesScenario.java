@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Disks that are told apart: how a cluster forms, and what becomes of a node that was wiped or put back. */
+/** Tests cluster bootstrap and the handling of wiped or rolled-back nodes, with identity tracking enabled. */
 class LivesScenario {
     private static final byte[] PAYLOAD = {1, 2, 3};
     private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 100);
@@ -33,7 +33,7 @@ class LivesScenario {
         }
         assertThat(cluster.replicas).allMatch(r -> r.group.state().lives.isJoined());
         SimReplica leader = cluster.awaitLeader();
-        assertThat(cluster.nowNs).as("one election timeout, as ever").isLessThan(300 * SimCluster.MS);
+        assertThat(cluster.nowNs).as("the handshake does not delay the first election").isLessThan(300 * SimCluster.MS);
         cluster.run(20);
         assertThat(leader.group.membership().isBound()).isTrue();
         assertThat(leader.group.lastIndex()).as("no-op and one configuration").isEqualTo(2);
@@ -54,7 +54,7 @@ class LivesScenario {
     @Test
     void aWipedNodeAndOneThatWasNeverUpDoNotElectEachOther() {
         SimCluster cluster = SimCluster.ofDisks(3, 3, 5, RaftRules.PAPER);
-        // Node 2 is heard once, so that the others form, and then it is cut off.
+        // Node 2 stays connected just long enough for the others to bootstrap.
         while (!cluster.replicas.get(0).group.state().lives.isJoined()
                 || !cluster.replicas.get(1).group.state().lives.isJoined()) {
             cluster.step();
@@ -71,7 +71,7 @@ class LivesScenario {
         cluster.healNetwork();
         cluster.run(2_000);
         assertThat(cluster.leader())
-                .as("neither holds what the one that is down holds")
+                .as("neither running node has the committed entry")
                 .isNull();
         cluster.restart(leader.nodeId);
         cluster.run(1_000);
@@ -102,7 +102,7 @@ class LivesScenario {
         long index = cluster.proposeUntilTaken();
         cluster.run(100);
         assertThat(cluster.leader().group.commitIndex())
-                .as("its acks count again")
+                .as("the rejoined node counts towards the quorum")
                 .isGreaterThanOrEqualTo(index);
     }
 
@@ -125,7 +125,7 @@ class LivesScenario {
         cluster.restart(victim.nodeId);
         cluster.run(200);
         assertThat(victim.group.state().lives.isJoined())
-                .as("not even once its start counter has overtaken")
+                .as("still excluded after its start counter passes the recorded one")
                 .isFalse();
         SimReplica other =
                 followers(cluster).stream().filter(r -> r != victim).findFirst().orElseThrow();
@@ -133,7 +133,7 @@ class LivesScenario {
         long before = cluster.checker.committed();
         cluster.propose(cluster.leader(), PAYLOAD);
         cluster.run(500);
-        assertThat(cluster.checker.committed()).as("no second copy").isEqualTo(before);
+        assertThat(cluster.checker.committed()).as("the excluded node does not count towards the quorum").isEqualTo(before);
     }
 
     @Test
@@ -192,6 +192,6 @@ class LivesScenario {
             }
         }
         assertThat(wipes).as("disks were wiped").isGreaterThan(SEEDS);
-        assertThat(committed).as("the schedules let work through").isGreaterThan(SEEDS * 50L);
+        assertThat(committed).as("entries committed under faults").isGreaterThan(SEEDS * 50L);
     }
 }

@@ -8,7 +8,7 @@ import io.grape.raft.core.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Pitfalls of changing the members. */
+/** Tests pitfalls of membership changes. See {@link InjectedBug} for the numbering. */
 class MembershipPitfallsTest extends PitfallTests {
     private static final Membership GROWN = Membership.of(List.of(0, 1, 2), List.of(3));
 
@@ -27,7 +27,7 @@ class MembershipPitfallsTest extends PitfallTests {
         leader.group.changeMembership(Membership.ofVoters(List.of(0, 1)), leader.nowNs);
         assertThat(leader.group.membership().isJoint()).isTrue();
         leader.durable();
-        assertThat(leader.group.commitIndex()).as("one of the old voters").isEqualTo(1);
+        assertThat(leader.group.commitIndex()).as("only one old voter has the entry").isEqualTo(1);
     }
 
     @Test
@@ -48,7 +48,10 @@ class MembershipPitfallsTest extends PitfallTests {
         assertThat(leader.group.changeMembership(GROWN, leader.nowNs)).isEqualTo(RaftGroup.NOT_CAUGHT_UP);
     }
 
-    /** Two who move replicas of one group: who looked first and asked last must not undo what the other has done. */
+    /**
+     * With two concurrent controllers, a change based on an outdated configuration must not undo the other
+     * controller's change.
+     */
     @Test
     void aChangeThatWasDecidedOnOtherMembersIsRefused() {
         TestReplica leader = replica(3).leading();
@@ -59,7 +62,7 @@ class MembershipPitfallsTest extends PitfallTests {
         leader.durable();
         leader.accepted(1, 2, 2);
         assertThat(leader.group.isMembershipChanging()).isFalse();
-        assertThat(leader.group.mayVote(3)).as("it has not caught up").isFalse();
+        assertThat(leader.group.mayVote(3)).as("the learner has not caught up").isFalse();
         Membership stale = Membership.ofVoters(List.of(0, 1));
         assertThat(leader.group.changeMembership(stale, looked, leader.nowNs))
                 .isEqualTo(RaftGroup.CONFIGURATION_CHANGED);

@@ -7,9 +7,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A log in memory with an explicit durable watermark: a crash keeps the staged operations up to it, and perhaps some more,
- * since an unforced write may reach the disk too. Operations become durable in the order in which they were staged, as in
- * a journal.
+ * An in-memory log with an explicit durable watermark. Operations become durable in the order they were staged. A
+ * crash keeps the durable operations and optionally a prefix of the rest, since unsynced writes may also reach the
+ * disk.
  */
 final class MemoryLog implements RaftLog {
     record Entry(long term, short type, byte[] payload) {}
@@ -28,14 +28,14 @@ final class MemoryLog implements RaftLog {
 
     private record Repaired() implements Operation {}
 
-    /** Told of each staged change. */
+    /** Receives each staged append and truncation. */
     interface Listener {
         void appended(long index, Entry entry, long previousTerm);
 
         void truncated(long index);
     }
 
-    /** What the operations so far amount to. */
+    /** The log state that results from a sequence of operations. */
     private static final class Image {
         private final List<Entry> entries = new ArrayList<>();
         private long markIndex;
@@ -117,7 +117,7 @@ final class MemoryLog implements RaftLog {
         listener = newListener;
     }
 
-    /** How many operations are staged beyond the durable ones. */
+    /** Returns the number of staged operations that are not yet durable. */
     int stagedCount() {
         return staged.size();
     }
@@ -130,21 +130,21 @@ final class MemoryLog implements RaftLog {
         staged.subList(0, count).clear();
     }
 
-    /** Loses all but the first {@code survivors} staged operations. */
+    /** Simulates a crash that keeps only the given number of staged operations. */
     void crash(int survivors) {
         force(survivors);
         staged.clear();
         current.copyFrom(durable);
     }
 
-    /** Loses everything, durable or not. */
+    /** Deletes all state, including durable state. */
     void wipe() {
         staged.clear();
         durable.copyFrom(new Image());
         current.copyFrom(durable);
     }
 
-    /** The disk as it is now, to be put back later. */
+    /** Returns a copy of the durable state, for {@link #restore}. */
     MemoryLog copyOfDisk() {
         MemoryLog copy = new MemoryLog();
         copy.durable.copyFrom(durable);
@@ -152,14 +152,14 @@ final class MemoryLog implements RaftLog {
         return copy;
     }
 
-    /** Becomes an old copy of the disk. */
+    /** Rolls the log back to an earlier copy. */
     void restore(MemoryLog copy) {
         staged.clear();
         durable.copyFrom(copy.durable);
         current.copyFrom(durable);
     }
 
-    /** Loses durable entries from {@code from} on to damage, and knows it, as a journal opened for repair does. */
+    /** Simulates detected corruption: drops the entries starting at {@code from} and enters repair mode. */
     void damage(long from) {
         staged.clear();
         durable.repairThrough = durable.lastIndex();
@@ -174,7 +174,7 @@ final class MemoryLog implements RaftLog {
         return current.hardState;
     }
 
-    /** The term of a durable entry, or of one that a durable snapshot covers if it is the last of it. */
+    /** Returns the term at the given index in the durable state, which includes the last compacted entry. */
     long durableTermAt(long index) {
         return durable.termAt(index);
     }
@@ -223,7 +223,7 @@ final class MemoryLog implements RaftLog {
     @Override
     public void append(long index, long term, short entryType, DirectBuffer payload, int offset, int length) {
         if (index != lastIndex() + 1 || term < termAt(lastIndex())) {
-            throw new IllegalStateException("append of " + index + "@" + term + " after " + lastIndex());
+            throw new IllegalStateException("cannot append " + index + "@" + term + " after index " + lastIndex());
         }
         byte[] copy = new byte[length];
         payload.getBytes(offset, copy);
@@ -271,7 +271,7 @@ final class MemoryLog implements RaftLog {
     @Override
     public void repaired() {
         if (current.hardState.commitIndex() < current.repairThrough) {
-            throw new IllegalStateException("not repaired: " + current.hardState + " of " + current.repairThrough);
+            throw new IllegalStateException("repair is incomplete: " + current.hardState + " has not reached index " + current.repairThrough);
         }
         stage(new Repaired());
     }

@@ -6,7 +6,10 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Snapshots in memory. What was installed or taken survives a crash; what is being received does too, so that it resumes. */
+/**
+ * An in-memory snapshot store. Both complete and partially received snapshots survive a simulated crash, so transfers
+ * can resume.
+ */
 final class MemorySnapshots implements SnapshotStore {
     record Snapshot(long index, long term, Membership membership, byte[] bytes) {}
 
@@ -64,7 +67,7 @@ final class MemorySnapshots implements SnapshotStore {
     public int read(long index, long offset, MutableDirectBuffer target, int targetOffset, int maxLength) {
         Snapshot snapshot = newest.index() == index ? newest : before;
         if (snapshot.index() != index) {
-            throw new IllegalStateException("snapshot " + index + " is gone while it is streamed");
+            throw new IllegalStateException("snapshot " + index + " was deleted while being sent");
         }
         int length = (int) Math.min(maxLength, snapshot.bytes().length - offset);
         target.putBytes(targetOffset, snapshot.bytes(), (int) offset, length);
@@ -85,7 +88,7 @@ final class MemorySnapshots implements SnapshotStore {
     @Override
     public boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length) {
         if (offset != held) {
-            throw new IllegalStateException("a chunk out of order: " + offset + " after " + held);
+            throw new IllegalStateException("chunk out of order: offset " + offset + ", expected " + held);
         }
         chunk.getBytes(chunkOffset, receiving, held, length);
         held += length;

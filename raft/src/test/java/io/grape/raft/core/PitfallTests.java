@@ -1,8 +1,11 @@
 package io.grape.raft.core;
 
-/** What the tests of known pitfalls share; a method's number is the row in the list. */
+/** Base class for tests of known Raft pitfalls. The number in a test's name links it to an {@link InjectedBug}. */
 abstract class PitfallTests {
-    /** The rules under test; another test breaks one of them and expects the test of that row to notice. */
+    /**
+     * The rules under test. {@link InjectedBugsScenario} substitutes faulty rules and expects the matching test to
+     * fail.
+     */
     RaftRules rules = RaftRules.PAPER;
 
     final TestReplica replica(int size) {

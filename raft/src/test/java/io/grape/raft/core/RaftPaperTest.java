@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Sentences of "In Search of an Understandable Consensus Algorithm" (extended version), section by section. */
+/**
+ * Tests the statements of "In Search of an Understandable Consensus Algorithm" (extended version), section by
+ * section.
+ */
 class RaftPaperTest {
     private static final int ACCEPTED = AppendOutcome.ACCEPTED.value();
     private static final int CONFLICT = AppendOutcome.CONFLICT.value();
@@ -84,7 +87,7 @@ class RaftPaperTest {
                     .isFalse();
             assertThat(one(replica.voteRequest(2, 1, 0, 0, false, false), Sent.VoteReply.class)
                             .granted())
-                    .as("asked again")
+                    .as("repeated request")
                     .isTrue();
         }
 
@@ -97,7 +100,7 @@ class RaftPaperTest {
             assertThat(candidate.group.role()).isEqualTo(Role.FOLLOWER);
             assertThat(candidate.group.leaderNodeId()).isEqualTo(2);
             assertThat(candidate.group.votedFor())
-                    .as("the vote of the term stays")
+                    .as("the vote is kept within the term")
                     .isZero();
         }
 
@@ -157,7 +160,7 @@ class RaftPaperTest {
             Sent.AppendReply reply = one(follower.append(1, 8, prev, prevTerm, 0, 8), Sent.AppendReply.class);
             assertThat(reply.outcome()).isEqualTo(outcome == 0 ? ACCEPTED : CONFLICT);
             assertThat(follower.group.lastIndex())
-                    .as("an accepted entry replaces what conflicts; a refusal removes nothing")
+                    .as("an accepted append overwrites conflicts; a rejected one removes nothing")
                     .isEqualTo(outcome == 0 ? 11 : log.length);
         }
 
@@ -217,7 +220,7 @@ class RaftPaperTest {
             leader.durable();
             leader.accepted(3, 3, 2);
             leader.accepted(4, 3, 2);
-            assertThat(leader.group.commitIndex()).as("new ones alone").isEqualTo(2);
+            assertThat(leader.group.commitIndex()).as("a majority of the new voters is not enough").isEqualTo(2);
             leader.accepted(1, 3, 3);
             assertThat(leader.group.commitIndex()).isEqualTo(3);
             assertThat(leader.group.membership()).isEqualTo(Membership.ofVoters(List.of(0, 3, 4)));
@@ -279,7 +282,7 @@ class RaftPaperTest {
             assertThat(one(sent, Sent.TimeoutNow.class)).isEqualTo(new Sent.TimeoutNow(1, false, 1));
             TestReplica target = new TestReplica(3);
             target.append(1, 1, 0, 0, 0, 1, 1);
-            assertThat(target.timeoutNow(2, 1)).as("not from its leader").isEmpty();
+            assertThat(target.timeoutNow(2, 1)).as("the sender is not the leader").isEmpty();
             List<Sent.VoteRequest> requests = only(target.timeoutNow(1, 1), Sent.VoteRequest.class);
             assertThat(requests).hasSize(2).allMatch(r -> r.transfer() && !r.preVote() && r.onceDurable());
             assertThat(target.group.roleReason()).isEqualTo(RoleReason.TRANSFER);

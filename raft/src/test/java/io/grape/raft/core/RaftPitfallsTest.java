@@ -12,7 +12,10 @@ import io.grape.raft.core.progress.Progress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One test for each known pitfall of other systems that the core can fall into; {@link MembershipPitfallsTest} has the rest. */
+/**
+ * Tests the core against known bugs of other Raft implementations. See {@link InjectedBug} for the numbering and
+ * {@link MembershipPitfallsTest} for membership changes.
+ */
 class RaftPitfallsTest extends PitfallTests {
     private static final RaftTiming LEASES = new RaftTiming(100 * MS, 20 * MS, 10 * MS, 4, 80);
     private static final Membership GROWN = Membership.of(List.of(0, 1, 2), List.of(3));
@@ -45,7 +48,7 @@ class RaftPitfallsTest extends PitfallTests {
         TestReplica replica = replica(3);
         assertThat(one(replica.append(1, 1, 0, 0, 0, 1), Sent.AppendReply.class).onceDurable())
                 .isTrue();
-        // A heartbeat claims the entries before it, so it waits too.
+        // The response to an empty append acknowledges the preceding entries, so it must wait too.
         assertThat(one(replica.append(1, 1, 1, 1, 0), Sent.AppendReply.class).onceDurable())
                 .isTrue();
     }
@@ -64,7 +67,7 @@ class RaftPitfallsTest extends PitfallTests {
 
     @Test
     void pitfall05EntriesOfAnOlderTermAreNotCommittedByCounting() {
-        // Figure 8: the leader of term 3 holds an entry of term 1 that is on a majority.
+        // Figure 8: the leader of term 3 has an entry from term 1 that is stored on a majority.
         TestReplica leader = replica(3).holding(new HardState(2, -1, 0), 1, 1).leading();
         leader.accepted(1, 2, 1);
         assertThat(leader.group.commitIndex()).isZero();
@@ -181,7 +184,7 @@ class RaftPitfallsTest extends PitfallTests {
         leader.conflict(1, peer.lastRequestId(), -1, 4);
         assertThat(peer.next()).isEqualTo(4);
         leader.conflict(1, second, -1, 2);
-        assertThat(peer.next()).as("a conflict from before the last one").isEqualTo(4);
+        assertThat(peer.next()).as("the stale rejection is ignored").isEqualTo(4);
         leader.accepted(1, 4, peer.lastRequestId());
         leader.accepted(1, 2, second);
         assertThat(peer.match()).isEqualTo(4);
@@ -204,7 +207,7 @@ class RaftPitfallsTest extends PitfallTests {
         TestReplica longer = replica(3).holding(new HardState(2, -1, 0), 1, 2, 2, 2);
         longer.append(1, 3, 1, 1, 4);
         assertThat(longer.group.commitIndex())
-                .as("the rest may be of another leader")
+                .as("later entries may be from another leader")
                 .isEqualTo(1);
     }
 
@@ -232,7 +235,7 @@ class RaftPitfallsTest extends PitfallTests {
 
     @Test
     void pitfall33ANewSessionIsProbedNotTrusted() {
-        // Appends were lost with the old session: the follower refuses what does not fit and the leader backs up.
+        // Appends were lost with the old session, so the follower rejects the next one and the leader backtracks.
         TestReplica leader = replica(3).leading();
         leader.accepted(1, 1, 1);
         leader.propose(1);
@@ -262,7 +265,7 @@ class RaftPitfallsTest extends PitfallTests {
         leader.accepted(1, 1, 1);
         long index = 0;
         long last = 0;
-        // No longer than a broken bound needs to show: the heap is shared with the test runner.
+        // Cap the loop so that a broken limit cannot exhaust the test runner's heap.
         while (last < 200 && (index = leader.propose(1000)) > 0) {
             last = index;
         }
@@ -286,7 +289,7 @@ class RaftPitfallsTest extends PitfallTests {
         assertThat(leader.group.holdsLease(leader.nowNs + 9 * MS)).isTrue();
         assertThat(leader.group.leaseReadIndex(leader.nowNs + 10 * MS)).isEqualTo(RaftGroup.NO_LEASE);
         assertThat(replica(3).leading().group.holdsLease(0))
-                .as("leases are an option")
+                .as("leases are disabled by default")
                 .isFalse();
     }
 
@@ -334,9 +337,9 @@ class RaftPitfallsTest extends PitfallTests {
         other.accepted(1, 1, requestId);
         requestId = to(other.tick(50 * MS), 1, Sent.Append.class).requestId();
         other.accepted(1, 1, requestId);
-        assertThat(other.propose(1)).as("the transfer is given up").isPositive();
+        assertThat(other.propose(1)).as("the transfer is aborted").isPositive();
         assertThat(other.group.holdsLease(other.nowNs))
-                .as("but the target may still stand")
+                .as("the target may still campaign")
                 .isFalse();
     }
 
@@ -349,7 +352,7 @@ class RaftPitfallsTest extends PitfallTests {
         assertThat(follower.log.firstIndex()).isEqualTo(11);
         assertThat(follower.group.lastIndex()).isEqualTo(10);
         assertThat(follower.group.commitIndex()).isEqualTo(10);
-        // Dead before the batch was durable: the snapshot is there, and the log follows it at the next start.
+        // Crash before the batch is durable. The snapshot survives, and recovery resets the log.
         follower.restart();
         assertThat(follower.group.lastIndex()).isEqualTo(10);
         assertThat(follower.group.commitIndex()).isEqualTo(10);
@@ -391,7 +394,7 @@ class RaftPitfallsTest extends PitfallTests {
         assertThat(leader.group.compactTo(6, leader.nowNs)).isFalse();
         leader.nowNs += 500 * MS;
         assertThat(leader.group.streamedSnapshotIndex(leader.nowNs))
-                .as("a dead peer pins nothing")
+                .as("an unreachable peer does not block compaction")
                 .isEqualTo(Long.MAX_VALUE);
     }
 

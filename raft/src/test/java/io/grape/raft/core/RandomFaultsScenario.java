@@ -11,11 +11,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeded schedules of loss, duplication, reordering, partitions and crashes, then a healed phase that must make progress. */
+/**
+ * Runs seeded schedules of message loss, duplication, reordering, partitions and crashes, then verifies progress
+ * after the faults stop.
+ */
 class RandomFaultsScenario {
     private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 100);
 
-    /** What the schedules came to, all seeds together. */
+    /** Statistics summed over all seeds. */
     private static final class Totals {
         long committed;
         long confirmedReads;
@@ -37,7 +40,7 @@ class RandomFaultsScenario {
     void safetyHoldsUnderRandomFaultsAndProgressFollowsHealing(int size) {
         Totals totals = runSeeds(SEEDS, SimFaults.WILD, 1_500, seed -> new SimCluster(size, seed));
 
-        assertThat(totals.committed).as("the schedules let work through").isGreaterThan(SEEDS * 50L);
+        assertThat(totals.committed).as("entries committed under faults").isGreaterThan(SEEDS * 50L);
         assertThat(totals.confirmedReads).as("reads are confirmed").isGreaterThan(SEEDS * 10L);
     }
 
@@ -49,10 +52,10 @@ class RandomFaultsScenario {
         Totals totals = runSeeds(
                 SEEDS / 2, SimFaults.WILD, 1_500, seed -> new SimCluster(size, size, timing, seed, RaftRules.PAPER));
 
-        assertThat(totals.committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
+        assertThat(totals.committed).as("entries committed under faults").isGreaterThan(SEEDS / 2 * 50L);
     }
 
-    @ParameterizedTest(name = "nodes={0}, first voters={1}, leases={2}")
+    @ParameterizedTest(name = "nodes={0}, initial voters={1}, leases={2}")
     @CsvSource({"3, 3, false", "5, 3, false", "5, 5, false", "3, 3, true"})
     void safetyHoldsWhileLivingLeadersAreSaidToHaveStopped(int size, int voters, boolean leases) {
         RaftTiming timing = leases ? SimCluster.LEASES : SimCluster.TIMING;
@@ -63,10 +66,10 @@ class RandomFaultsScenario {
                 1_500,
                 seed -> new SimCluster(size, voters, timing, seed, RaftRules.PAPER));
 
-        assertThat(totals.committed).as("the schedules let work through").isGreaterThan(SEEDS / 2 * 50L);
+        assertThat(totals.committed).as("entries committed under faults").isGreaterThan(SEEDS / 2 * 50L);
     }
 
-    @ParameterizedTest(name = "nodes={0}, first voters={1}")
+    @ParameterizedTest(name = "nodes={0}, initial voters={1}")
     @CsvSource({"4, 1", "5, 3", "7, 3"})
     void safetyHoldsWhileMembersLeadersAndSnapshotsChange(int size, int voters) {
         Totals totals = runSeeds(
@@ -75,22 +78,25 @@ class RandomFaultsScenario {
                 2_000,
                 seed -> new SimCluster(size, voters, SimCluster.LEASES, seed, RaftRules.PAPER));
 
-        assertThat(totals.membershipChanges).as("changes of members began").isGreaterThan(SEEDS);
-        assertThat(totals.leaseReads).as("leases answer").isGreaterThan(SEEDS * 50L);
+        assertThat(totals.membershipChanges).as("membership changes started").isGreaterThan(SEEDS);
+        assertThat(totals.leaseReads).as("lease reads served").isGreaterThan(SEEDS * 50L);
         assertThat(totals.installedSnapshots).as("snapshots were installed").isGreaterThan(SEEDS / 10);
     }
 
     @Test
     void leasesAreSafeWhileTheyAreTurnedOnNodeByNode() {
         assertThat(withUnequalLeases(RaftRules.PAPER).leaseReads)
-                .as("leases answer")
+                .as("lease reads served")
                 .isGreaterThan(SEEDS);
         assertThatThrownBy(() -> withUnequalLeases(InjectedBug.LEASE_TAKES_OWN_TIMEOUT_FOR_THAT_OF_ALL.rules))
                 .rootCause()
                 .hasMessageContaining("lease");
     }
 
-    /** One node has leases, one has none, and the third has leases and a longer timeout, or none. */
+    /**
+     * Runs with leases enabled on one node and disabled on another. Depending on the seed, the third has no leases,
+     * or leases with a longer timeout.
+     */
     private static Totals withUnequalLeases(RaftRules rules) {
         RaftTiming patient = new RaftTiming(200 * SimCluster.MS, 20 * SimCluster.MS, 10 * SimCluster.MS, 4, 90);
         return runSeeds(SEEDS, SimFaults.RUMOURS, 1_500, seed -> {
@@ -100,7 +106,10 @@ class RandomFaultsScenario {
         });
     }
 
-    /** Runs seeds from 1 on, each with faults under load and then healed; fails with the seed and the moment of what went wrong. */
+    /**
+     * Runs each seed under load and faults, then heals the cluster. A failure reports the seed and the simulated
+     * time.
+     */
     private static Totals runSeeds(int seeds, SimFaults faults, int steps, LongFunction<SimCluster> clusterOfSeed) {
         Totals totals = new Totals();
         for (long seed = 1; seed <= seeds; seed++) {

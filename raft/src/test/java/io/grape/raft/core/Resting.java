@@ -5,13 +5,13 @@ import static io.grape.raft.core.TestReplica.MS;
 import io.grape.codecs.sbe.BeatState;
 import java.util.List;
 
-/** Replicas that went to rest, for tests. */
+/** Creates hibernating replicas for tests. */
 final class Resting {
     static final RaftTiming TIMING = SimCluster.LEASES.withHibernationAfter(30 * MS);
 
     private Resting() {}
 
-    /** A leader of three whose peers have everything. */
+    /** Creates the leader of a three-node group whose peers are fully caught up. */
     static TestReplica awakeLeader(RaftRules rules) {
         TestReplica leader = new TestReplica(TestReplica.configOf(3, TIMING), rules, true).leading();
         leader.accepted(1, 1, 1);
@@ -20,7 +20,7 @@ final class Resting {
         return leader;
     }
 
-    /** Time passes, and both peers answer that they are there. */
+    /** Advances time by heartbeat intervals. Both peers respond to all heartbeats except the last. */
     static void quietTicks(TestReplica leader, int ticks) {
         for (int i = 0; i < ticks; i++) {
             leader.tick(20 * MS);
@@ -44,12 +44,12 @@ final class Resting {
         leader.beats();
         leader.nowNs += 30 * MS;
         if (!leader.group.isHibernating()) {
-            throw new AssertionError("the leader does not rest");
+            throw new AssertionError("leader did not hibernate");
         }
         return leader;
     }
 
-    /** A follower of node 1, with one entry. */
+    /** Creates a hibernating follower of node 1 with one log entry. */
     static TestReplica follower(RaftRules rules) {
         return follower(rules, TestReplica.GROUP);
     }
@@ -63,7 +63,7 @@ final class Resting {
         follower.heartbeat(1, 1, 1, 1, 7, 0, BeatState.HIBERNATING);
         follower.nowNs += 30 * MS;
         if (!follower.group.isHibernating()) {
-            throw new AssertionError("the follower does not rest");
+            throw new AssertionError("follower did not hibernate");
         }
         return follower;
     }

@@ -74,7 +74,7 @@ sealed interface Sent {
 
     record TimeoutNow(int to, boolean onceDurable, long term) implements Sent {}
 
-    /** A message that the tests look at by its template alone. */
+    /** Any other message, identified only by its template id. */
     record Other(int to, boolean onceDurable, int template) implements Sent {}
 
     static List<Sent> of(RaftOutput out) {

@@ -13,12 +13,15 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A group on a virtual network, disk and clock, all from one seed. One step is one millisecond. */
+/**
+ * A Raft group with a simulated network, disks and clock, all driven by one seed. Each step is one millisecond by
+ * default.
+ */
 final class SimCluster {
     static final long MS = 1_000_000L;
     static final RaftTiming TIMING = new RaftTiming(100 * MS, 20 * MS, 10 * MS, 4);
     static final RaftTiming LEASES = new RaftTiming(100 * MS, 20 * MS, 10 * MS, 4, 80);
-    /** Half of the schedules that send frames let the group rest whenever nothing happened for a moment. */
+    /** Idle time before hibernation, which is enabled for half of the seeds that coalesce heartbeats. */
     private static final long HIBERNATE_AFTER_NS = 30 * MS;
 
     static final RaftLimits LIMITS = new RaftLimits(8, 4096, 4, 8192, 1 << 16, 64);
@@ -50,20 +53,22 @@ final class SimCluster {
     }
 
     /**
-     * Nodes beyond the first voters only listen until they are added. With an even seed heartbeats travel in frames, as a
-     * pipeline sends them; with an odd one each is an append, as it is to a peer of an older version, and as the
-     * specification knows it.
+     * Creates a cluster in which nodes other than the initial voters stay passive until added. Even seeds coalesce
+     * heartbeats, as the pipeline does. Odd seeds send them as empty appends, as for peers with an older version.
      */
     SimCluster(int size, int voters, RaftTiming timing, long seed, RaftRules rules) {
         this(size, voters, _ -> timing, seed, rules, null, false);
     }
 
-    /** A cluster whose disks are told apart, so that it forms, binds its members, and refuses wiped ones. */
+    /**
+     * Creates a cluster with identity tracking, which performs the bootstrap handshake, binds storage ids and rejects
+     * wiped nodes.
+     */
     static SimCluster ofDisks(int size, int voters, long seed, RaftRules rules) {
         return new SimCluster(size, voters, _ -> TIMING, seed, rules, null, true);
     }
 
-    /** @param recorder told of all that happens, or null */
+    /** @param recorder receives all events; may be null */
     SimCluster(int size, int voters, RaftTiming timing, long seed, RaftRules rules, TraceRecorder recorder) {
         this(size, voters, _ -> timing, seed, rules, recorder, false);
     }
@@ -119,7 +124,7 @@ final class SimCluster {
         cutLinks.add(from * 100 + to);
     }
 
-    /** Cuts a node off from all others, both ways. */
+    /** Disconnects a node from all others in both directions. */
     void isolate(int nodeId) {
         for (SimReplica other : replicas) {
             if (other.nodeId != nodeId) {
@@ -142,7 +147,7 @@ final class SimCluster {
         replicas.get(nodeId).restart(nowNs);
     }
 
-    /** How much time a step is; a millisecond unless told. */
+    /** Sets the duration of a step. The default is one millisecond. */
     void stepNs(long newStepNs) {
         stepNs = newStepNs;
     }
@@ -151,7 +156,7 @@ final class SimCluster {
         return packetsSent;
     }
 
-    /** Lets a step of time pass. */
+    /** Advances the simulation by one step. */
     void step() {
         nowNs += stepNs;
         injectFaults();
@@ -204,7 +209,7 @@ final class SimCluster {
         }
     }
 
-    /** Something that an operator or a timer would do. */
+    /** Triggers a leadership transfer, snapshot or membership change on a random replica. */
     private void administer() {
         SimReplica replica = replicas.get(random.nextInt(replicas.size()));
         if (!replica.up) {
@@ -227,7 +232,10 @@ final class SimCluster {
         }
     }
 
-    /** Everyone who votes or is caught up may vote; everyone else may learn; some are left out. */
+    /**
+     * Proposes a random membership. Current members may become voters, and any node may become a learner or be
+     * omitted.
+     */
     private void changeMembers(SimReplica replica) {
         Membership now = replica.group.membership();
         List<Integer> voters = new ArrayList<>();
@@ -249,7 +257,7 @@ final class SimCluster {
         }
     }
 
-    /** Loses a disk, if the last one that was lost has been replaced, and sees to it that a lost one is. */
+    /** Advances the replacement of the last wiped node, or wipes another voter if that replacement is complete. */
     private void loseAndReplaceDisks() {
         SimReplica leader = leader();
         if (leader == null || leader.group.commitIndex() < leader.group.termStartIndex()) {
@@ -290,7 +298,7 @@ final class SimCluster {
         return wipes;
     }
 
-    /** Asks whoever leads for these members until they are in force and committed. */
+    /** Retries a membership change on the current leader until it is committed. */
     void changeTo(Membership target) {
         for (int i = 0; i < 2_000; i++) {
             SimReplica leader = awaitLeader();
@@ -301,7 +309,7 @@ final class SimCluster {
             leader.batch(nowNs, g -> g.changeMembership(target, nowNs));
             step();
         }
-        throw new IllegalStateException("the change was not done within 2 s: " + target);
+        throw new IllegalStateException("membership change did not complete within 2 s: " + target);
     }
 
     long membershipChanges() {
@@ -314,7 +322,7 @@ final class SimCluster {
         }
     }
 
-    /** Runs with proposals and reads going on everywhere. */
+    /** Runs the simulation while sending proposals and reads to random replicas. */
     void runWithLoad(int steps) {
         for (int i = 0; i < steps; i++) {
             step();
@@ -355,7 +363,7 @@ final class SimCluster {
         return asked;
     }
 
-    /** Ends all faults and restarts what is down. */
+    /** Stops all faults and restarts crashed nodes. */
     void heal() {
         faults = SimFaults.NONE;
         healNetwork();
@@ -370,7 +378,7 @@ final class SimCluster {
         }
     }
 
-    /** The leader of the highest term, once a majority follows it; or null. */
+    /** Returns the running leader with the highest term, or null. */
     SimReplica leader() {
         SimReplica best = null;
         for (SimReplica replica : replicas) {
@@ -383,7 +391,7 @@ final class SimCluster {
         return best;
     }
 
-    /** Proposes to whoever leads until an entry is taken. */
+    /** Retries a proposal on the current leader until it is accepted. */
     long proposeUntilTaken() {
         for (int i = 0; i < 5_000; i++) {
             SimReplica leader = awaitLeader();
@@ -393,10 +401,10 @@ final class SimCluster {
             }
             step();
         }
-        throw new IllegalStateException("no proposal was taken within 5 s");
+        throw new IllegalStateException("no proposal was accepted within 5 s");
     }
 
-    /** Proposes until an entry is committed everywhere; one that a leader took may be lost with its leadership. */
+    /** Proposes until an entry is committed on all members. An accepted entry can still be lost in a leader change. */
     void makeProgress() {
         for (int attempt = 0; attempt < 10; attempt++) {
             long index = proposeUntilTaken();
@@ -430,7 +438,7 @@ final class SimCluster {
         throw new IllegalStateException("no leader within 5 s");
     }
 
-    /** Steps until every member that the leader knows of has committed the index. */
+    /** Steps until every member of the leader's configuration has committed the index. */
     void awaitCommit(long index) {
         for (int i = 0; i < 5_000; i++) {
             if (isCommittedEverywhere(index)) {
@@ -438,6 +446,6 @@ final class SimCluster {
             }
             step();
         }
-        throw new IllegalStateException("not committed everywhere within 5 s: " + index);
+        throw new IllegalStateException("index " + index + " was not committed on all members within 5 s");
     }
 }

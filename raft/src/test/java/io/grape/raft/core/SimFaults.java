@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-/** Chances per message or step; a share of 1000. */
+/** A fault profile. Probabilities are in thousandths, per message or per step. */
 record SimFaults(
         int loss,
         int duplicate,
@@ -17,12 +17,12 @@ record SimFaults(
 
     static final SimFaults NONE = new SimFaults(0, 0, 1, 0, 0, 1, 0);
     static final SimFaults WILD = new SimFaults(80, 50, 15, 3, 6, 8, 0);
-    /** Less loss, so that snapshots, changes of members and transfers come to their end, and many of them. */
+    /** Frequent snapshots, membership changes and transfers, with low enough loss for them to complete. */
     static final SimFaults BUSY = new SimFaults(20, 20, 8, 2, 3, 5, 40);
-    /** Disks are lost one at a time, and an operator replaces their nodes. */
+    /** Nodes are wiped and replaced one at a time. */
     static final SimFaults WIPES = new SimFaults(30, 20, 8, 4, 4, 5, 0, 30, 0);
-    /** As {@link #BUSY}, and followers are told all the time that their leader has stopped, mostly without reason. */
+    /** Like {@link #BUSY}, with frequent and mostly false reports that the leader has stopped. */
     static final SimFaults RUMOURS = new SimFaults(20, 20, 8, 2, 3, 5, 40, 0, 80);
-    /** Crashes all the time over slow disks. */
+    /** Frequent crashes and slow disks. */
     static final SimFaults HARSH = new SimFaults(40, 20, 6, 40, 20, 30, 0);
 }

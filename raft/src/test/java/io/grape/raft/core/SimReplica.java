@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One replica with its log and its disk, driven batch by batch as the pipeline does. */
+/** A replica with a simulated log and disk, driven in batches in the same way as by the pipeline. */
 final class SimReplica {
-    /** A message on its way. */
+    /** A message in flight. */
     record Packet(int from, int to, byte[] bytes) {}
 
     private record Force(int operations, long term, long index, List<Packet> released) {}
@@ -35,7 +35,7 @@ final class SimReplica {
     private int operationsInForces;
     private int survivors;
     RaftGroup group;
-    /** What was on disks that are gone; it was durable when it was counted. */
+    /** Log contents before each wipe or rollback. These entries were durable when they counted towards a quorum. */
     final List<MemoryLog> lostDisks = new ArrayList<>();
 
     private int startsEver;
@@ -43,8 +43,8 @@ final class SimReplica {
     long checkedCommit;
 
     /**
-     * @param inFrames whether heartbeats travel in frames, as a pipeline sends them
-     * @param recorder told of all that happens here, or null
+     * @param inFrames whether heartbeats are coalesced, as in the pipeline
+     * @param recorder receives this replica's events; may be null
      */
     SimReplica(
             RaftConfig config,
@@ -79,7 +79,7 @@ final class SimReplica {
                 config.timing().electionTimeoutNs(), config.timing().livenessIntervalNs());
     }
 
-    /** Runs one batch: the input, then the end of the batch, then whatever may leave at once. */
+    /** Runs one batch with the given input, then sends the messages that need not wait for a sync. */
     void batch(long nowNs, Consumer<RaftGroup> input) {
         ReplicaView before = ReplicaView.of(group);
         input.accept(group);
@@ -99,7 +99,7 @@ final class SimReplica {
         out.clear();
     }
 
-    /** Ends the oldest force that is under way. */
+    /** Completes the oldest pending sync. */
     void completeForce(long nowNs) {
         Force force = forces.poll();
         if (force == null) {
@@ -164,7 +164,7 @@ final class SimReplica {
         return config.life();
     }
 
-    /** Comes back with an empty disk, as the first life of another node would; a new disk if disks are told apart. */
+    /** Restarts with empty storage, and with a new storage id if identity tracking is enabled. */
     void restartWiped(long nowNs) {
         if (life().isTracked()) {
             lostDisks.add(log.copyOfDisk());
@@ -180,7 +180,7 @@ final class SimReplica {
         }
     }
 
-    /** Comes back with an old copy of its disk, and counts its starts on from there. */
+    /** Restarts from an earlier copy of the storage, continuing from that copy's start counter. */
     void restartFrom(MemoryLog copy, NodeLife lifeOfCopy, long nowNs) {
         lostDisks.add(log.copyOfDisk());
         log.restore(copy);
@@ -189,7 +189,7 @@ final class SimReplica {
                 new NodeLife(lifeOfCopy.diskId(), incarnation, lifeOfCopy.formation(), lifeOfCopy.mayForget()), nowNs);
     }
 
-    /** Takes a snapshot of all that is committed, and lets go of entries up to one of them. */
+    /** Takes a snapshot at the commit index and compacts the log up to {@code compactTo}. */
     void snapshot(byte[] state, long compactTo, long nowNs) {
         long index = group.commitIndex();
         snapshots.take(new MemorySnapshots.Snapshot(
@@ -212,7 +212,7 @@ final class SimReplica {
         sendFrames(nowNs);
     }
 
-    /** Lets time pass for the group, and for what its pipeline knows of other nodes. */
+    /** Runs node failure detection and the group's timers. */
     void tick(long nowNs) {
         for (int i = 0; i < liveness.count(); i++) {
             int gone = liveness.nodeId(i);

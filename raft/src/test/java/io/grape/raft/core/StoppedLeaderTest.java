@@ -11,12 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What followers do that are told that the process of their leader has ended. The timeout is 100 ms, a heartbeat 20. */
+/**
+ * Tests fast elections after the leader's process is reported to have stopped. The election timeout is 100 ms and the
+ * heartbeat interval is 20 ms.
+ */
 class StoppedLeaderTest extends PitfallTests {
     private static final int LEADER = 1;
     private static final int RIVAL = 2;
 
-    /** Of {@link Haste#goesBefore}: in one node 0 goes first, in the other its rival. */
+    /** A group id for which node 0 wins the tie-break; see {@link Haste#goesBefore}. */
     private static final int OUR_TURN = 6;
 
     private static final int RIVALS_TURN = 7;
@@ -47,7 +50,7 @@ class StoppedLeaderTest extends PitfallTests {
                 .toList();
     }
 
-    /** Returns the milliseconds from now at which it asks for pre-votes. */
+    /** Returns the times at which the follower requests pre-votes, in milliseconds from now. */
     private static List<Integer> attemptsWithin(TestReplica follower, int ms) {
         List<Integer> attempts = new ArrayList<>();
         for (int at = 1; at <= ms; at++) {
@@ -158,7 +161,7 @@ class StoppedLeaderTest extends PitfallTests {
         assertThat(attemptsWithin(cold, 10)).containsExactly(10);
     }
 
-    /** All are told in the same millisecond, which is when votes split most. */
+    /** All followers are notified in the same millisecond, which is the worst case for split votes. */
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {3, 5})
     void theSurvivorsElectInOneTermAndAFractionOfTheTimeout(int size) {

@@ -27,7 +27,10 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Node 0 of group 7, with every other node played by the test. Each call is one batch. */
+/**
+ * A test harness for node 0 of group 7, where the test acts as all other nodes. Each delivered message or tick is one
+ * batch.
+ */
 final class TestReplica {
     static final long MS = SimCluster.MS;
     static final int GROUP = 7;
@@ -67,7 +70,7 @@ final class TestReplica {
         this(config, rules, false);
     }
 
-    /** @param inFrames whether heartbeats are put out for frames instead of as appends */
+    /** @param inFrames whether heartbeats are coalesced instead of being sent as empty appends */
     TestReplica(RaftConfig config, RaftRules rules, boolean inFrames) {
         this.out = new RaftOutput(inFrames, nodeId -> backlogBytes.getOrDefault(nodeId, 0L));
         this.config = config;
@@ -79,7 +82,7 @@ final class TestReplica {
         return new RaftConfig(GROUP, 0, IntStream.range(0, size).boxed().toList(), timing, SimCluster.LIMITS, 42, 1);
     }
 
-    /** Fills the log with durable entries of these terms, and starts again with the hard state. */
+    /** Fills the log with durable entries of the given terms and restarts with the given hard state. */
     TestReplica holding(HardState hardState, long... terms) {
         for (int i = 0; i < terms.length; i++) {
             log.append(i + 1, terms[i], (short) 1, new UnsafeBuffer(new byte[8]), 0, 8);
@@ -90,7 +93,7 @@ final class TestReplica {
         return this;
     }
 
-    /** Comes back with what was durable. */
+    /** Simulates a crash and restarts from the durable state. */
     void restart() {
         log.crash(0);
         group = new RaftGroup(config, log, snapshots, log.recovered(), nowNs, RaftTrace.NONE, rules);
@@ -111,7 +114,7 @@ final class TestReplica {
         return this;
     }
 
-    /** Lets time pass until the replica campaigns. */
+    /** Advances time until the replica campaigns. */
     List<Sent> awaitElection() {
         for (int i = 0; i < 1_000; i++) {
             List<Sent> sent = tick(5 * MS);
@@ -128,7 +131,7 @@ final class TestReplica {
         return end();
     }
 
-    /** Makes all that is staged durable and says so. */
+    /** Makes all staged writes durable and notifies the replica. */
     List<Sent> durable() {
         log.force(log.stagedCount());
         group.onDurable(log.termAt(log.lastIndex()), log.lastIndex(), nowNs, out);
@@ -164,21 +167,21 @@ final class TestReplica {
         return state == BeatState.AWAKE.value() ? "" : " " + BeatState.get(state);
     }
 
-    /** The heartbeats put out for frames since the last call. */
+    /** Returns the coalesced heartbeats sent since the last call. */
     List<String> beats() {
         List<String> seen = beats;
         beats = new ArrayList<>();
         return seen;
     }
 
-    /** The answers to heartbeats put out since the last call. */
+    /** Returns the heartbeat responses sent since the last call. */
     List<String> answers() {
         List<String> seen = answers;
         answers = new ArrayList<>();
         return seen;
     }
 
-    /** A heartbeat in a frame. */
+    /** Delivers a coalesced heartbeat. */
     List<Sent> heartbeat(int source, long term, long index, long indexTerm, long requestId, long readId) {
         return heartbeat(source, term, index, indexTerm, requestId, readId, BeatState.AWAKE);
     }
@@ -191,7 +194,7 @@ final class TestReplica {
         return end();
     }
 
-    /** An answer in a frame. */
+    /** Delivers a coalesced heartbeat response. */
     List<Sent> answer(int source, long term, long requestId, long readId) {
         return answer(source, term, requestId, readId, BeatState.AWAKE);
     }
@@ -205,7 +208,7 @@ final class TestReplica {
 
     private void stepFrame(int nodeId, DirectBuffer frame, int offset, int length) {
         if (beat.wrap(frame, offset, length) == BeatAdapter.MALFORMED) {
-            throw new AssertionError("a malformed frame");
+            throw new AssertionError("malformed heartbeat frame");
         }
         while (beat.next()) {
             group.step(beat, nowNs, out);
@@ -240,7 +243,7 @@ final class TestReplica {
         return step(MessageHeaderEncoder.ENCODED_LENGTH + VoteReplyEncoder.BLOCK_LENGTH);
     }
 
-    /** An append with entries of these terms after (prevLogIndex, prevLogTerm). */
+    /** Delivers an AppendEntries request with one entry for each of the given terms. */
     List<Sent> append(int source, long term, long prevLogIndex, long prevLogTerm, long commit, long... terms) {
         return step(encodeAppend(source, term, prevLogIndex, prevLogTerm, commit, terms));
     }
@@ -289,7 +292,7 @@ final class TestReplica {
         return step(MessageHeaderEncoder.ENCODED_LENGTH + TimeoutNowEncoder.BLOCK_LENGTH);
     }
 
-    /** One chunk of a snapshot of {@code totalLength} bytes. */
+    /** Delivers one chunk of a snapshot of {@code totalLength} bytes. */
     List<Sent> chunk(int source, long term, long index, long indexTerm, int totalLength, int from, int length) {
         InstallSnapshotEncoder chunk = new InstallSnapshotEncoder().wrapAndApplyHeader(buffer, 0, header);
         chunk.groupId(groupId)
@@ -308,7 +311,7 @@ final class TestReplica {
         return step(chunk.limit());
     }
 
-    /** The answer to a chunk that is not the last. */
+    /** Delivers the response to a non-final snapshot chunk. */
     List<Sent> chunkStored(Sent.Chunk answered, long nextOffset) {
         InstallSnapshotReplyEncoder reply = new InstallSnapshotReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
@@ -325,7 +328,7 @@ final class TestReplica {
         return step(reply.limit());
     }
 
-    /** An append of one configuration entry. */
+    /** Delivers an AppendEntries request with one configuration entry. */
     List<Sent> appendConfiguration(int source, long term, long prevLogIndex, long prevLogTerm, Membership membership) {
         DirectBuffer payload = ConfigurationCodec.encode(membership);
         AppendEntriesEncoder append = new AppendEntriesEncoder().wrapAndApplyHeader(buffer, 0, header);

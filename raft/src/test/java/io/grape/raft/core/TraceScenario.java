@@ -19,10 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs of the core under faults are behaviours of the specification, and falsified ones are not: what TLC says of traces.
+ * Uses TLC to verify that traces of the core under faults conform to the TLA+ specification, and that mutated traces
+ * do not.
  *
- * <p>{@code -Dgrape.raft.traceSeeds=n} looks at more seeds of each schedule; {@code -Dgrape.raft.traceDirectory=d} keeps the
- * modules, for a run by hand.
+ * <p>{@code -Dgrape.raft.traceSeeds=n} sets the number of seeds per schedule. {@code -Dgrape.raft.traceDirectory=d}
+ * keeps the generated modules for manual runs.
  */
 @Tag("slow")
 class TraceScenario {
@@ -31,7 +32,7 @@ class TraceScenario {
     private static final int MAX_EVENTS = 390;
     private static final int SEEDS = Integer.getInteger("grape.raft.traceSeeds", 1);
 
-    /** A cluster, what goes wrong in it, what is asked of it by the millisecond, and what a trace of it must show. */
+    /** A cluster size, fault profile and workload, with the events that its trace must contain. */
     private enum Schedule {
         QUIET(3, 3, SimFaults.NONE, 5, 0, "ask", "heartbeat", "a leader without a quorum"),
         RESTING(3, 3, new SimFaults(0, 0, 2, 3, 0, 1, 0), 0, 0, "heartbeat", "speakUp"),
@@ -50,7 +51,10 @@ class TraceScenario {
         final int change;
         final List<String> mustShow;
 
-        /** @param transfer chance of a transfer in a step, of 1000; {@code change} likewise of a change of members */
+        /**
+         * @param transfer probability of a leadership transfer per step, in thousandths
+         * @param change probability of a membership change per step, in thousandths
+         */
         Schedule(int size, int voters, SimFaults faults, int transfer, int change, String... mustShow) {
             this.size = size;
             this.voters = voters;
@@ -60,7 +64,9 @@ class TraceScenario {
             this.mustShow = List.of(mustShow);
         }
 
-        /** Chance of a command in a step, of 1000; a group rests only when there is next to nothing to do. */
+        /**
+         * Returns the probability of a proposal per step, in thousandths. It must be low for the group to hibernate.
+         */
         int commands() {
             return this == RESTING ? ALMOST_IDLE : BUSY;
         }
@@ -78,20 +84,20 @@ class TraceScenario {
                 .filter(trace -> trace.contents().keySet().containsAll(schedule.mustShow))
                 .limit(SEEDS)
                 .toList();
-        assertThat(traces).as("seeds that show %s", schedule.mustShow).hasSize(SEEDS);
+        assertThat(traces).as("seeds whose trace contains %s", schedule.mustShow).hasSize(SEEDS);
         TraceCheck check = new TraceCheck(temporary);
         for (TraceModule trace : traces) {
             check.assertIsBehaviour(trace);
         }
     }
 
-    /** The run ends early where a check of the simulator notices too. */
+    /** The run ends early if the simulator's own checks also detect the bug. */
     @ParameterizedTest
     @EnumSource(
             value = InjectedBug.class,
             names = {
-                "VOTE_ANSWERED_BEFORE_DURABLE",
-                "VOTES_ASKED_BEFORE_OWN_VOTE_DURABLE",
+                "VOTE_GRANTED_BEFORE_DURABLE",
+                "VOTES_REQUESTED_BEFORE_OWN_VOTE_DURABLE",
                 "APPEND_ACKED_BEFORE_DURABLE",
                 "LEADER_COUNTS_UNSYNCED_ENTRIES"
             })
@@ -145,7 +151,7 @@ class TraceScenario {
         }
     }
 
-    /** Most members vote, and most of the others learn. */
+    /** Returns a random membership in which most current members are voters and most other nodes are learners. */
     private static Membership target(Membership now, int size, Random random) {
         List<Integer> voters = new ArrayList<>();
         List<Integer> learners = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes are restarted one by one, so for a while they differ in their timings, and in their versions. */
+/** Tests leases during a rolling restart, when nodes have different timing settings and versions. */
 class UnequalLeasesTest extends PitfallTests {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int FOLLOWER = 1;
@@ -79,7 +79,7 @@ class UnequalLeasesTest extends PitfallTests {
         return new RaftTiming(timeoutMs * MS, 20 * MS, 10 * MS, 4, leasePercent);
     }
 
-    /** Puts into the leader's buffer what a real follower answers to the first entry; returns its length. */
+    /** Copies a real follower's response to the first entry into the leader's buffer, and returns its length. */
     private int answerOf(RaftTiming timing) {
         TestReplica follower = new TestReplica(
                 new RaftConfig(TestReplica.GROUP, FOLLOWER, leader.config.members(), timing, SimCluster.LIMITS, 42, 1));

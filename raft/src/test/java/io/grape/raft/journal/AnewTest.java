@@ -8,14 +8,14 @@ import io.grape.raft.core.HardState;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** A group whose state is damaged lets go of its log, and gets both from its peers. */
+/** Tests that a group with corrupt state can discard its log and recover both from its peers. */
 class AnewTest {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
 
     private final VirtualFiles files = new VirtualFiles();
 
-    /** A log of entries 3001 to 3030, of a term and with a vote, and another group that goes on as it is. */
+    /** Writes group 1 with entries 3001 to 3030, a term and a vote, and group 2, which must remain unaffected. */
     private void write() {
         try (Journal journal = Journal.open(CONFIG, files)) {
             append(journal.group(2), 1, 50);
@@ -37,7 +37,7 @@ class AnewTest {
         assertThat(log.lastIndex()).isZero();
         assertThat(log.isUnderRepair()).isTrue();
         assertThat(log.repairThrough()).isEqualTo(through);
-        assertThat(journal.hardState(1)).as("term and vote stay").isEqualTo(new HardState(5, 2, 0));
+        assertThat(journal.hardState(1)).as("term and vote are preserved").isEqualTo(new HardState(5, 2, 0));
         assertEntry(journal.group(2), 1, 1, 50);
         assertThat(journal.group(2).isUnderRepair()).isFalse();
     }
@@ -54,7 +54,7 @@ class AnewTest {
         for (int restart = 0; restart < 3; restart++) {
             try (Journal journal = Journal.openForRepair(CONFIG, files)) {
                 assertAnew(journal, 3030 + restart);
-                // Twice is as good as once, and what is known to be lost only grows.
+                // A reset can be repeated, and the repair index only increases.
                 journal.group(1).beginRepair(3031 + restart);
                 journal.flush();
             }

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The apply thread reads right behind the writer, while index and segment table grow under it. */
+/** Reads entries on a second thread just behind the writer while the log index and segment table grow. */
 class ConcurrentReaderScenario {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final int ENTRIES = 150_000;

@@ -16,15 +16,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The process or the power goes at every single file operation of a run that appends, rolls, compacts, recycles and copies
- * forward; what was forced before is there after, and the journal goes on.
+ * Simulates a process crash or power loss at every file operation of a workload that appends, rolls, compacts,
+ * recycles and copies forward. Synced data must survive, and the journal must remain writable.
  */
 class CrashPointScenario {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final JournalConfig CONFIG =
             Journals.small(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
 
-    /** What had been forced when the crash came, at the least. */
+    /** A lower bound on the state that was synced before the crash. */
     private record Forced(long idleLast, long busyFirst, long busyLast, long busyCommit) {}
 
     private record Crash(String operation, Forced forced, VirtualFiles disk) {}
@@ -58,7 +58,7 @@ class CrashPointScenario {
         }
     }
 
-    /** A crash before each file operation of a run. */
+    /** Runs the workload and captures a crash image before each file operation. */
     private List<Crash> crashes(Kind kind, Random random) {
         VirtualFiles files = new VirtualFiles();
         List<Crash> crashes = new ArrayList<>();
@@ -109,7 +109,7 @@ class CrashPointScenario {
                 assertThat(ex.code()).isIn(ErrorCode.DISK_SPACE, ErrorCode.STORAGE_FULL, ErrorCode.IO_FAILURE);
                 assertThat(ex).hasMessageContaining(DIRECTORY.toString());
             }
-            check(room, new Crash("room for " + room + " writes", forced, files.copy()));
+            check(room, new Crash("disk full after " + room + " writes", forced, files.copy()));
             runs++;
         }
         assertThat(runs).isGreaterThan(120);

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of three groups over several lives, damaged in each of their batches, or in two: a member with peers always opens its
- * journal, and forgets nothing that an intact batch says.
+ * Generates random histories of three groups across restarts, then corrupts each batch, alone and paired with
+ * another. Opening for repair must always succeed and must preserve the state recorded in intact batches.
  */
 class DamageScenario {
     private static final Path DIRECTORY = Path.of("virtual");
@@ -25,9 +25,9 @@ class DamageScenario {
             Journals.small(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
     private static final int GROUPS = 3;
     private static final HardState NOTHING_KNOWN = new HardState(0, -1, 0);
-    private static final int SEEDS = Integer.getInteger("grape.damage.seeds", 15);
+    private static final int SEEDS = Integer.getInteger("grape.corruption.seeds", 15);
 
-    /** What a group had at the end. */
+    /** A group's state at the end of the history. */
     private record Truth(
             HardState hardState, boolean underRepair, long repairThrough, long firstIndex, List<Long> terms) {
         static Truth of(GroupLog log) {
@@ -43,14 +43,14 @@ class DamageScenario {
         }
     }
 
-    /** A batch: where one of its bytes lies, and which groups said something in it. */
+    /** A position inside a batch, and the groups that have records in that batch. */
     private record Batch(long position, Set<Integer> groups) {}
 
     private final VirtualFiles files = new VirtualFiles();
     private final List<Batch> batches = new ArrayList<>();
     private final List<Batch> damagedBefore = new ArrayList<>();
     private final List<Truth> truths = new ArrayList<>();
-    /** The terms of what each group has committed, from the first entry on. */
+    /** The terms of each group's committed entries, starting at index 1. */
     private final List<List<Long>> committed = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
 
     private void write(Random random) {
@@ -81,7 +81,7 @@ class DamageScenario {
         }
     }
 
-    /** The pool marks files free in the background, and what is still there at the next start shall not be left to chance. */
+    /** Waits for the pool to free recycled segments in the background, so that the next open is deterministic. */
     private void awaitNoSegmentBelow(long sequence) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (files.sequences().stream().anyMatch(there -> there < sequence)) {
@@ -90,7 +90,7 @@ class DamageScenario {
         }
     }
 
-    /** What a leader would have one of its followers do; what was committed once is the same for ever. */
+    /** Applies a random operation that a follower could perform. Committed entries never change. */
     private boolean change(GroupLog log, Random random) {
         List<Long> agreed = committed.get(log.groupId() - 1);
         HardState state = log.hardState();
@@ -180,7 +180,7 @@ class DamageScenario {
             try (Journal journal = Journal.openForRepair(CONFIG, disk)) {
                 for (int groupId = 1; groupId <= GROUPS; groupId++) {
                     GroupLog log = journal.group(groupId);
-                    String about = what + " opening " + opening + " group " + groupId;
+                    String about = what + " open " + opening + " group " + groupId;
                     check(log, truths.get(groupId - 1), touched.contains(groupId), about);
                     String state =
                             log.hardState() + " " + log.isUnderRepair() + log.repairThrough() + " " + Truth.of(log);
@@ -191,7 +191,7 @@ class DamageScenario {
                     }
                 }
             } catch (RuntimeException e) {
-                throw new AssertionError(what + " opening " + opening, e);
+                throw new AssertionError(what + " open " + opening, e);
             }
         }
     }
@@ -205,7 +205,7 @@ class DamageScenario {
             assertThat(state.votedFor()).as(about).isEqualTo(truth.hardState().votedFor());
         }
         if (touched && state.equals(NOTHING_KNOWN)) {
-            // All that it ever wrote is in what is damaged: a limit that the specification names.
+            // Every record of this group was corrupted, which is a documented limitation of repair.
             return;
         }
         if (!log.isUnderRepair()) {
@@ -226,7 +226,7 @@ class DamageScenario {
         }
     }
 
-    /** Lives of one disk, each of which leaves a damaged batch to the next one. */
+    /** Generates a history in which one batch is corrupted before each restart. */
     private static DamageScenario history(long seed) {
         Random random = new Random(seed);
         DamageScenario history = new DamageScenario();
@@ -246,7 +246,7 @@ class DamageScenario {
         for (long seed = 0; seed < SEEDS; seed++) {
             DamageScenario history = history(seed);
             Random random = new Random(~seed);
-            // The last batch may be torn as well as damaged.
+            // Skip the last batch, where corruption is indistinguishable from a torn write.
             int last = history.batches.size() - 1;
             for (int i = 0; i < last; i++) {
                 int other = random.nextInt(last);
@@ -263,7 +263,7 @@ class DamageScenario {
         for (long seed = 0; seed < 4 * SEEDS; seed++) {
             DamageScenario history = history(seed);
             for (Batch batch : history.damagedBefore) {
-                // The same bit once more: it is as it was written.
+                // Flipping the same bit again restores the original data.
                 history.check(List.of(batch), "seed " + seed + " restored");
             }
         }

@@ -8,21 +8,21 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The platform's files, with faults at will. */
+/** The real file system with fault injection. */
 public final class FaultyFiles implements FileOps {
     private final PlatformFiles platform = new PlatformFiles();
     public volatile long usableBytes = Long.MAX_VALUE;
     volatile boolean failForce;
     volatile boolean failWrite;
 
-    /** Whether whoever prepares a segment finds the memory used up. */
+    /** Whether segment preallocation throws {@link OutOfMemoryError}. */
     volatile boolean isMemoryUsedUp;
 
     private final Thread test = Thread.currentThread();
 
-    /** Forces that the test's own thread made: the pool makes others in the background. */
+    /** Number of syncs on the test thread. Excludes the pool's background syncs. */
     int forces;
-    /** Where in its file the last write of the test's own thread ended. */
+    /** File offset at which the test thread's last write ended. */
     long writtenTo;
 
     @Override
@@ -110,7 +110,7 @@ public final class FaultyFiles implements FileOps {
 
         private void failOrCount() throws IOException {
             if (failForce) {
-                throw new IOException("Input/output error (injected force)");
+                throw new IOException("Input/output error (injected sync)");
             }
             if (Thread.currentThread() == test) {
                 forces++;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How many of the segments that a checkpoint frees at once are kept for the log. */
+/** Tests how many segments the pool retains when a checkpoint frees many at once. */
 class FreeSegmentsTest {
     private static final int FREED = 12;
     private static final Duration NEVER = Duration.ofDays(1);

@@ -71,7 +71,7 @@ class JournalFaultTest {
     void fullDiskRefusesTheRollAndSpaceComesBackWithoutAHand() {
         try (Journal journal = Journals.open(directory, files)) {
             GroupLog log = journal.group(1);
-            // The spare segment is made in the background, and counted on below.
+            // The checks below rely on the spare segment, which is created in the background.
             while (journal.supply() != SegmentPool.Supply.READY) {
                 Thread.onSpinWait();
             }
@@ -105,7 +105,7 @@ class JournalFaultTest {
                 return e;
             }
         }
-        throw new AssertionError("the full disk was not noticed");
+        throw new AssertionError("flush never failed");
     }
 
     @Test
@@ -153,7 +153,7 @@ class JournalFaultTest {
             agent.doWork();
             assertThat(agent.doWork()).isZero();
             assertThat(told.positions).containsExactly(first, second);
-            assertThat(agent.roleName()).isEqualTo("grape-force-0");
+            assertThat(agent.roleName()).isEqualTo("grape-sync-0");
             assertThat(agent.failure()).isNull();
         }
     }

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Mutated journals: each is refused with a clear error, or read up to a batch after which every batch was mutated.
+ * Mutates journals at random. Each must either be rejected with a clear error or lose only trailing batches that were
+ * all mutated.
  *
- * <p>{@code -Dgrape.fuzz.cases=1000000} makes it a long run, and {@code -Dgrape.fuzz.first=N} begins it with another seed.
+ * <p>Use {@code -Dgrape.fuzz.cases=1000000} for a long run and {@code -Dgrape.fuzz.first=N} to set the first seed.
  */
 @Tag("fuzz")
 class JournalFuzzScenario {
@@ -114,13 +115,13 @@ class JournalFuzzScenario {
     private void check(int seed, long last, List<long[]> mutated) {
         int kept = last == 0 ? -1 : lastIndexes.indexOf(last);
         assertThat(last == 0 || kept >= 0)
-                .as("seed %d: %d is no end of a batch", seed, last)
+                .as("seed %d: index %d is not a batch boundary", seed, last)
                 .isTrue();
         for (int batch = kept + 1; batch < batchEnds.size(); batch++) {
             long from = batch == 0 ? 0 : batchEnds.get(batch - 1);
             long to = batchEnds.get(batch);
             assertThat(mutated.stream().anyMatch(range -> range[0] < to && range[1] > from))
-                    .as("seed %d: batch %d was cut, but never touched", seed, batch)
+                    .as("seed %d: batch %d was truncated but not mutated", seed, batch)
                     .isTrue();
         }
     }

@@ -42,7 +42,7 @@ class JournalInspectorTest {
         JournalReport report = JournalInspector.inspect(DIRECTORY, files);
         List<byte[]> after = contents();
         for (int i = 0; i < before.size(); i++) {
-            assertThat(after.get(i)).as("nothing is changed").isEqualTo(before.get(i));
+            assertThat(after.get(i)).as("inspection does not modify files").isEqualTo(before.get(i));
         }
         return report;
     }
@@ -70,7 +70,7 @@ class JournalInspectorTest {
                 .toList();
         assertThat(live).hasSizeGreaterThan(3);
         assertThat(live).extracting(JournalReport.SegmentFile::sequence).isSorted();
-        // A batch of states begins every segment but the first.
+        // Every segment except the first starts with a batch of group states.
         assertThat(live.stream().mapToLong(JournalReport.SegmentFile::batches).sum())
                 .isEqualTo(21 + live.size() - 1);
         assertThat(live.getFirst().nodeId()).isEqualTo(1);
@@ -125,7 +125,7 @@ class JournalInspectorTest {
                 .extracting(JournalReport.SegmentFile::state)
                 .contains(FileState.DAMAGED, FileState.UNFINISHED, FileState.LIVE);
         assertThat(report.problems())
-                .anySatisfy(problem -> assertThat(problem.text()).contains("damaged header"));
+                .anySatisfy(problem -> assertThat(problem.text()).contains("corrupt header"));
     }
 
     @Test
@@ -159,7 +159,7 @@ class JournalInspectorTest {
                 continue;
             }
             assertThat(sound)
-                    .as("seed %d: what does not open is not sound", seed)
+                    .as("seed %d: a journal that fails to open must be reported as corrupt", seed)
                     .isFalse();
         }
     }

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Whatever the groups do, and whenever the process dies, what was flushed comes back and nothing else. */
+/**
+ * Checks against a model that, after any sequence of operations and process crashes, exactly the flushed state is
+ * recovered.
+ */
 class JournalProperty {
     private static final int GROUPS = 3;
     private static final Path DIRECTORY = Path.of("virtual");
@@ -106,7 +109,7 @@ class JournalProperty {
         models.forEach((group, model) -> model.compare(journal.group(group)));
     }
 
-    /** A log in the plainest form. */
+    /** A minimal reference model of a group's log. */
     private static final class Model {
         private final List<long[]> entries = new ArrayList<>();
         private long mark;

@@ -29,7 +29,7 @@ class JournalRecoveryTest {
     @TempDir
     Path root;
 
-    /** Where the frames of a segment begin; the last number is where they end. */
+    /** Returns the start offset of each frame in a segment, followed by the end offset of the last frame. */
     private static int[] frames(byte[] segment) {
         UnsafeBuffer buffer = new UnsafeBuffer(segment);
         int[] offsets = new int[64];
@@ -43,7 +43,7 @@ class JournalRecoveryTest {
         return Arrays.copyOf(offsets, count);
     }
 
-    /** Four batches in one segment, with every type of record that a running journal writes between rolls. */
+    /** Writes four batches to one segment, covering entry, hard state, truncation and snapshot mark records. */
     private Path fourBatches() {
         Path directory = root.resolve("four");
         try (Journal journal = Journals.open(directory)) {
@@ -95,7 +95,7 @@ class JournalRecoveryTest {
         int end = frames[4];
         for (int written = start; written < end; written++) {
             byte[] torn = whole.clone();
-            // What the disk had not yet taken is still the zero that was there.
+            // Bytes that did not reach the disk keep their preallocated zeros.
             Arrays.fill(torn, written, end, (byte) 0);
             if (Arrays.equals(torn, whole)) {
                 continue;
@@ -205,7 +205,7 @@ class JournalRecoveryTest {
             assertThatThrownBy(() -> Journals.open(directory))
                     .as("byte %d", offset)
                     .isInstanceOf(FaultException.class)
-                    .hasMessageContaining("says that the place was forced");
+                    .hasMessageContaining("records that this offset was synced");
             proven[offset] ^= 4;
         }
     }
@@ -320,8 +320,8 @@ class JournalRecoveryTest {
             append(journal.group(1), 1, 40);
             journal.flush();
         }
-        // The third frame, as an older generation of the same file would have left it: same bytes, same place, older
-        // salt.
+        // Make the third frame look like a leftover from an older generation of the file: same content and offset,
+        // different salt.
         byte[] now = Files.readAllBytes(file);
         int[] all = frames(now);
         int otherSalt = SegmentDescriptor.saltOf(1_000, 77);
@@ -384,7 +384,7 @@ class JournalRecoveryTest {
         Journals.flipBit(files.getFirst(), frames[1] + 100L, 3);
         assertThatThrownBy(() -> Journal.open(config))
                 .isInstanceOf(FaultException.class)
-                .hasMessageContaining("forced");
+                .hasMessageContaining("synced");
     }
 
     @Test

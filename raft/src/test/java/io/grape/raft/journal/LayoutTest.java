@@ -17,7 +17,7 @@ import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/** The offsets in the code are those of the schema, without gap or overlap. */
+/** Verifies that the offsets in the code match the SBE schema, with no gaps or overlaps. */
 class LayoutTest {
     @Test
     void recordHeaderHasTheOffsetsOfTheSchema() throws Exception {

@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is known of the nodes' lives survives restarts and the segments that it was written in. */
+/** Tests that incarnation records survive restarts and segment recycling. */
 class LivesRecoveryTest {
     private static final int GROUP = 3;
 
@@ -48,7 +48,7 @@ class LivesRecoveryTest {
         }
         try (Journal journal = open()) {
             assertThat(known(journal.group(GROUP))).containsExactly("1:11/101/1", "2:22/202/2");
-            assertThat(known(journal.group(GROUP + 1))).as("another group's").isEmpty();
+            assertThat(known(journal.group(GROUP + 1))).as("other group").isEmpty();
         }
     }
 
@@ -56,7 +56,7 @@ class LivesRecoveryTest {
     void aLifeIsDurableOnceItsBatchIsForcedAndNotBefore() {
         try (Journal journal = open()) {
             GroupLog log = journal.group(GROUP);
-            assertThat(log.livesAreDurable()).as("nothing is owed").isTrue();
+            assertThat(log.livesAreDurable()).as("no pending records").isTrue();
             log.life(2, 22, 201, LifeTable.KNOWN);
             assertThat(log.livesAreDurable()).as("staged").isFalse();
             journal.flush();
@@ -65,7 +65,7 @@ class LivesRecoveryTest {
             assertThat(log.livesAreDurable()).isTrue();
             log.hardState(1, 2, 0);
             journal.flush();
-            assertThat(log.livesAreDurable()).as("what follows owes nothing").isTrue();
+            assertThat(log.livesAreDurable()).as("later unsynced batches do not matter").isTrue();
         }
     }
 
@@ -90,7 +90,7 @@ class LivesRecoveryTest {
             journal.flush();
             journal.force();
             assertThat(journal.counters().recycledSegments())
-                    .as("the first segment is gone")
+                    .as("the first segment was recycled")
                     .isPositive();
         }
         try (Journal journal = open()) {

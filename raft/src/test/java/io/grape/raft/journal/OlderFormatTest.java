@@ -20,7 +20,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Segments of version 1, in which the trailer's checksum covers every byte of the frame: read, checked, never written to. */
+/**
+ * Tests format version 1, whose trailer checksum covers every byte of the frame. Such segments are read and verified
+ * but never appended to.
+ */
 class OlderFormatTest {
     private static final int ENTRIES = 30;
 

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The power goes while batches are on their way: sectors that were not forced survive at random. */
+/** Simulates power loss with batches in flight. Unsynced sectors survive at random. */
 class PowerCutScenario {
     private static final Path DIRECTORY = Path.of("virtual");
 
@@ -39,7 +39,7 @@ class PowerCutScenario {
                 }
                 try (Journal journal = Journal.open(config, files.copy())) {
                     assertThat(journal.group(1).lastIndex())
-                            .as("seed %d, life %d", seed, life)
+                            .as("seed %d, incarnation %d", seed, life)
                             .isIn(forced, written);
                     assertLog(journal.group(1));
                 }
@@ -56,7 +56,7 @@ class PowerCutScenario {
     }
 
     private static void liveFourTimes(SyncPolicy policy, int seed) {
-        // In segments of several pages, batches are written with zeros behind them.
+        // Multi-page segments exercise the zero padding after batches.
         int segmentBytes = seed < 800 ? Journals.SEGMENT_BYTES : 4 * Journals.SEGMENT_BYTES;
         JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE)
                 .withSizes(segmentBytes, 2048, 512)
@@ -66,7 +66,7 @@ class PowerCutScenario {
         List<Long> terms = new ArrayList<>();
         int forced = 0;
         for (long life = 1; life <= 4; life++) {
-            // A node draws another number each time.
+            // A node picks a new random salt on every start.
             JournalConfig drawn = config.withMinFreeAndSalt(0, random.nextInt());
             try (Journal journal = Journal.open(drawn, files)) {
                 GroupLog log = journal.group(1);

@@ -16,14 +16,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A flipped bit in any record of any type that a journal writes, before a later good batch: refused, with its place. */
+/**
+ * Flips bits in every type of record that precedes an intact batch. Opening must fail with an error that gives the
+ * location.
+ */
 class RecordFlipScenario {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
 
     private final VirtualFiles files = new VirtualFiles();
 
-    /** Segments that begin with the state of two groups and the lives of their nodes, and hold all other records. */
+    /** Writes segments that start with group state and incarnation records and contain every other record type. */
     @BeforeEach
     void write() {
         try (Journal journal = Journal.open(CONFIG, files)) {
@@ -71,7 +74,7 @@ class RecordFlipScenario {
             }
         }
         assertThat(types)
-                .contains("ENTRY", "HARD_STATE", "TRUNCATION", "SNAPSHOT_MARK", "GROUP_STATE", "LIFE")
+                .contains("ENTRY", "HARD_STATE", "TRUNCATION", "SNAPSHOT_MARK", "GROUP_STATE", "INCARNATION")
                 .hasSize(8);
     }
 

@@ -25,7 +25,7 @@ class RecyclingTest {
     static void await(BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("waited too long").isLessThan(deadlineNs);
+            assertThat(System.nanoTime()).as("condition met before timeout").isLessThan(deadlineNs);
             LockSupport.parkNanos(200_000);
         }
     }
@@ -242,7 +242,7 @@ class RecyclingTest {
                 assertThat(log.lastIndex()).isLessThan(50);
             }
             assertThat(journal.admission()).isEqualTo(ErrorCode.STORAGE_FULL);
-            // What is on its way still fits.
+            // In-flight records still fit.
             log.hardState(9, 2, 1);
             journal.flush();
             files.usableBytes = Long.MAX_VALUE;

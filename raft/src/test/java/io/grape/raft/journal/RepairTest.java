@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** Damage of forced data on a member that has peers: nothing is cut, and what was lost comes back by (index, term). */
+/**
+ * Tests corruption of synced data on a replica with peers. The journal is not truncated, and lost entries are
+ * restored by Raft log matching.
+ */
 class RepairTest {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
@@ -24,7 +27,7 @@ class RepairTest {
     private final VirtualFiles files = new VirtualFiles();
     private final List<Long> batchEnds = new ArrayList<>();
 
-    /** Batch i holds entry i + 1 of group 1, and its commit; group 2 writes in the first batch only. */
+    /** Writes one entry and a hard state of group 1 per batch. Group 2 appears only in the first batch. */
     private void write(int batches) {
         try (Journal journal = Journal.open(CONFIG, files)) {
             GroupLog log = journal.group(1);
@@ -39,7 +42,7 @@ class RepairTest {
         }
     }
 
-    /** The pool marks a file free in the background; until then the damage is still there to be found. */
+    /** Waits for the pool to free a segment in the background. Until then, recovery would still find the corruption. */
     private void awaitNoSegment(long sequence) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (files.sequences().contains(sequence)) {
@@ -75,7 +78,7 @@ class RepairTest {
             assertThat(journal.damages()).hasSize(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.repairThrough()).isEqualTo(9);
-            // Batch 4 committed entry 3 and appended entry 4; that one may have been replaced in the lost batch 5.
+            // Batch 4 committed entry 3 and appended entry 4, which the lost batch 5 could have replaced.
             assertThat(log.lastIndex()).isEqualTo(3);
             assertThat(journal.hardState(1)).isEqualTo(new HardState(1, 1, 3));
             for (int index = 1; index <= 3; index++) {
@@ -91,7 +94,7 @@ class RepairTest {
         damage(batchEnds.get(1) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             assertThat(journal.group(1).isUnderRepair()).isTrue();
-            // Nothing of group 2 was in the damaged batch: the next segment begins with its state, and it is the same.
+            // Group 2 had no records in the corrupt batch, so its state at the start of the next segment matches.
             assertThat(journal.group(2).isUnderRepair()).isFalse();
             assertEntry(journal.group(2), 1, 1, 50);
         }
@@ -215,7 +218,7 @@ class RepairTest {
     @Test
     void groupThatIsFirstSeenBehindTheDamageKnowsItsVoteAndWhatItMayHaveAcknowledged() {
         write(15);
-        // All that group 2 ever wrote is in this batch; the second segment begins with its state.
+        // This batch contains all of group 2's writes; the second segment starts with its state.
         damage(batchEnds.get(0) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(2);
@@ -289,7 +292,7 @@ class RepairTest {
             idle.hardState(1, 1, 2);
             idle.appliedThrough(2);
             GroupLog busy = journal.group(2);
-            // Until the segment in which the copies lie is the oldest but one, and begun after them.
+            // Write until the originals have been recycled, then until a new segment follows the copies.
             while (journal.counters().recycledSegments() < 1) {
                 append(busy, 1, 400);
                 busy.compactTo(busy.lastIndex(), 1);
@@ -369,7 +372,8 @@ class RepairTest {
             }
             awaitNoSegment(0);
         }
-        // What the log held up to the mark is gone from the journal, so only the mark knows that the rest stays.
+        // The entries up to the snapshot mark have been recycled, so only the mark records that later entries are
+        // retained.
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(journal.damages()).isEmpty();

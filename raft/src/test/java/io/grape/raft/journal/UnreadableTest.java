@@ -21,13 +21,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Headers that are damaged, and pages that the disk does not give, on a member that has peers and on a node alone. */
+/** Tests corrupt segment headers and unreadable pages, both on a replica with peers and on a standalone node. */
 class UnreadableTest {
     private static final int ENTRIES = 40;
     private static final int ENTRY_BYTES = 3000;
     private static final Path DIRECTORY = Path.of("virtual");
 
-    /** Segments of several pages, with some five batches each. */
+    /** Multi-page segments of about five batches each. */
     private static final JournalConfig CONFIG = JournalConfig.defaults(DIRECTORY, 1, 0)
             .withSizes(1 << 14, 1 << 12, ENTRY_BYTES)
             .withMinFreeAndSalt(0, 77);
@@ -150,7 +150,7 @@ class UnreadableTest {
         assertRefused(files, last);
         assertThatThrownBy(() -> Journal.openForRepair(CONFIG, files))
                 .isInstanceOf(FaultException.class)
-                .hasMessageContaining("cannot be read behind offset");
+                .hasMessageContaining("cannot be read after offset");
     }
 
     @Test
@@ -167,7 +167,7 @@ class UnreadableTest {
         }
     }
 
-    /** The platform's way: a mapping that reaches behind a file's end gives the same signal as a page that the disk does not give. */
+    /** Uses real files. Accessing a mapping past the end of its file raises the same signal as an unreadable page. */
     @Test
     void aPageThatIsNotThereIsAnExceptionAndNotTheEndOfTheProcess() throws IOException {
         Path path = root.resolve("short");
@@ -180,7 +180,7 @@ class UnreadableTest {
             }
             assertThatThrownBy(() -> file.checkReadable(0, 4 * JournalFile.PAGE_BYTES))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("does not give");
+                    .hasMessageContaining("cannot read bytes");
             file.checkReadable(0, JournalFile.PAGE_BYTES);
             file.unmap(mapping);
         }

@@ -15,10 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A disk in memory that can lose its power: what was not forced survives sector by sector, and names of files one by one, as
- * chance has it.
+ * An in-memory file system that simulates power loss. Each unsynced sector and directory entry survives at random.
  *
- * <p>Thread-safe as far as the journal needs it.
+ * <p>Thread-safe to the extent that the journal requires.
  */
 final class VirtualFiles implements FileOps {
     private static final int SECTOR_BYTES = 512;
@@ -29,7 +28,10 @@ final class VirtualFiles implements FileOps {
     private final Map<Path, BitSet> unreadable = new HashMap<>();
     private long room = Long.MAX_VALUE;
 
-    /** Calls back before each operation that changes or forces a file, from whichever thread does it, one at a time. */
+    /**
+     * Sets a callback that runs before each operation that modifies or syncs a file. Calls are serialized and run on
+     * the calling thread.
+     */
     void beforeEach(Consumer<String> callback) {
         beforeEach = callback;
     }
@@ -38,7 +40,7 @@ final class VirtualFiles implements FileOps {
         beforeEach.accept(operation);
     }
 
-    /** From here on the disk does not give a page of a file; what others of it hold is as it was. */
+    /** Makes the page at the given offset unreadable. Other pages are unaffected. */
     synchronized void makeUnreadable(Path path, int offset) {
         unreadable.computeIfAbsent(path, file -> new BitSet()).set(offset / JournalFile.PAGE_BYTES);
     }
@@ -49,7 +51,7 @@ final class VirtualFiles implements FileOps {
         return next < 0 || next * JournalFile.PAGE_BYTES >= offset + lengthBytes;
     }
 
-    /** From the n-th change of a file on there is no room for any. */
+    /** Allows the given number of writes and file creations, after which the disk is full. */
     synchronized void room(long changes) {
         room = changes;
     }
@@ -101,7 +103,7 @@ final class VirtualFiles implements FileOps {
 
     @Override
     public synchronized void forceDirectory(Path directory) {
-        announce("forcing the names in " + directory);
+        announce("syncing directory " + directory);
         durableNames.clear();
         durableNames.putAll(byPath);
     }
@@ -111,7 +113,7 @@ final class VirtualFiles implements FileOps {
         return room == 0 ? 0 : Long.MAX_VALUE;
     }
 
-    /** Returns what a disk would hold after the power went: forced bytes, and of the others whatever chance left. */
+    /** Returns the disk contents after power loss: all synced data and a random subset of the rest. */
     synchronized VirtualFiles afterPowerCut(Random random) {
         VirtualFiles survivor = new VirtualFiles();
         TreeMap<Path, VirtualFile> names = new TreeMap<>();
@@ -130,7 +132,7 @@ final class VirtualFiles implements FileOps {
         return survivor;
     }
 
-    /** Returns the same disk as a killed process leaves it. */
+    /** Returns the disk contents after a process crash, including the page cache. */
     synchronized VirtualFiles copy() {
         VirtualFiles copy = new VirtualFiles();
         byPath.forEach((path, file) -> copy.byPath.put(path, file.copy(copy)));
@@ -146,7 +148,7 @@ final class VirtualFiles implements FileOps {
         return List.copyOf(byPath.keySet());
     }
 
-    /** Returns the sequences of the segments, also while a journal is open, whose pool makes and deletes files in the background. */
+    /** Returns the sequences of the live segments. Safe while an open journal's pool creates and deletes files. */
     synchronized List<Long> sequences() {
         return byPath.values().stream()
                 .map(file -> file.cache)
@@ -157,7 +159,7 @@ final class VirtualFiles implements FileOps {
                 .toList();
     }
 
-    /** Returns the bytes of a file, to read or to damage. */
+    /** Returns the mutable contents of a file. */
     synchronized ByteBuffer bytes(Path path) {
         VirtualFile file = byPath.get(path);
         if (file == null) {
@@ -208,7 +210,7 @@ final class VirtualFiles implements FileOps {
 
         @Override
         public void force() {
-            owner.announce("forcing " + path);
+            owner.announce("syncing " + path);
             keep();
         }
 

@@ -11,7 +11,7 @@ import org.agrona.BitUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The system reads a page from the disk if the first write to it does not cover it. */
+/** Tests that the first write to a page covers all of it, so that the kernel need not read the page from disk. */
 class WholePagesTest {
     private static final int BATCHES = 100;
 
@@ -30,7 +30,7 @@ class WholePagesTest {
 
                 assertThat(files.writtenTo).as("batch %d", index).isEqualTo(pageEnd > covered ? pageEnd : end);
                 assertThat(Arrays.copyOfRange(Files.readAllBytes(segment), end, pageEnd))
-                        .as("nothing of a longer batch before it")
+                        .as("padding contains no bytes of an earlier batch")
                         .isEqualTo(new byte[pageEnd - end]);
                 covered = pageEnd;
             }

@@ -37,7 +37,7 @@ class ApplyAgentTest {
         assertThat(turns(8, 250, 1)).containsExactly(8, 2);
     }
 
-    /** Returns how many entries each turn applied. */
+    /** Returns the number of entries applied in each duty cycle. */
     private List<Integer> turns(int entries, long turnNs, long entryNs) {
         try (Journal journal =
                 Journal.open(JournalConfig.defaults(directory, 1, 0).withSizes(1 << 20, 1 << 16, 1 << 10))) {

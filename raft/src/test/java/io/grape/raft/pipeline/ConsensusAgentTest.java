@@ -25,7 +25,7 @@ class ConsensusAgentTest {
 
     private final List<PipelineNode> nodes = new ArrayList<>();
 
-    /** Where the journal of a node stood whenever it put its messages on the wire. */
+    /** The journal's written position at each call to {@link PeerSender#flush}. */
     private final List<Long> flushedAt = new ArrayList<>();
 
     private long nowNs;
@@ -42,7 +42,7 @@ class ConsensusAgentTest {
         propose(node, 1, "hello");
         node.step(false);
         node.step(false);
-        assertThat(node.appliedTexts).as("before the force").isEmpty();
+        assertThat(node.appliedTexts).as("before the sync").isEmpty();
 
         steps(5, true);
         assertThat(node.appliedTexts).containsExactly("hello");
@@ -55,7 +55,7 @@ class ConsensusAgentTest {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
         steps(2, true);
-        propose(node, 1, "being forced");
+        propose(node, 1, "being synced");
         node.step(false);
         long written = node.journal.writtenPosition();
 
@@ -66,19 +66,19 @@ class ConsensusAgentTest {
                 .isEqualTo(written);
         node.step(false);
         assertThat(node.journal.writtenPosition())
-                .as("after a turn without work")
+                .as("after an idle cycle")
                 .isGreaterThan(written);
-        assertThat(node.appliedTexts).as("nothing is forced").isEmpty();
+        assertThat(node.appliedTexts).as("nothing is synced").isEmpty();
 
         long behind = node.journal.writtenPosition();
         propose(node, 3, "arrives later");
         for (int turn = 0; turn < 3; turn++) {
             node.step(false);
         }
-        assertThat(node.journal.writtenPosition()).as("one at a time").isEqualTo(behind);
+        assertThat(node.journal.writtenPosition()).as("only one batch queues behind a sync").isEqualTo(behind);
 
         steps(5, true);
-        assertThat(node.appliedTexts).containsExactly("being forced", "arrives meanwhile", "arrives later");
+        assertThat(node.appliedTexts).containsExactly("being synced", "arrives meanwhile", "arrives later");
     }
 
     @Test
@@ -94,7 +94,7 @@ class ConsensusAgentTest {
             node.step(false);
         }
         assertThat(node.journal.writtenPosition())
-                .as("nearly a segment of 4 MiB was written behind one force")
+                .as("almost one 4 MiB segment was written during a single sync")
                 .isBetween(3L << 20, 4L << 20);
         steps(60, true);
         assertThat(node.appliedTexts).hasSize(proposed);
@@ -132,10 +132,10 @@ class ConsensusAgentTest {
         assertThat(flushedAt).containsExactly(before);
         assertThat(leader.journal.writtenPosition()).isGreaterThan(before);
 
-        propose(leader, 2, "while that is forced");
+        propose(leader, 2, "during the sync");
         leader.step(false);
         assertThat(flushedAt)
-                .as("nothing was written that it could have waited for")
+                .as("no early flush when the write is deferred")
                 .hasSize(1);
     }
 
@@ -177,7 +177,7 @@ class ConsensusAgentTest {
         read(follower, 6, Freshness.LINEARIZABLE, 0);
         steps(3, true);
         assertThat(follower.answers)
-                .containsExactly("refused 5 " + RequestSink.NOT_LEADER, "refused 6 " + RequestSink.NOT_LEADER);
+                .containsExactly("rejected 5 " + RequestSink.NOT_LEADER, "rejected 6 " + RequestSink.NOT_LEADER);
     }
 
     @Test
@@ -206,7 +206,7 @@ class ConsensusAgentTest {
         steps(6, true);
         assertThat(node.answers).contains("ready r1 at " + next);
         steps(600, true);
-        assertThat(node.answers).contains("refused 2 " + RequestSink.INDEX_NOT_REACHED);
+        assertThat(node.answers).contains("rejected 2 " + RequestSink.INDEX_NOT_REACHED);
     }
 
     @Test
@@ -243,7 +243,7 @@ class ConsensusAgentTest {
             taken++;
             steps(2, true);
         }
-        assertThat(node.answers).as("answers after %d proposals", taken).isNotEmpty();
+        assertThat(node.answers).as("responses after %d proposals", taken).isNotEmpty();
         assertThat(node.answers).allMatch(answer -> answer.endsWith(refusal));
         long accepted = taken - node.answers.size();
 
@@ -251,7 +251,7 @@ class ConsensusAgentTest {
         long deadlineNs = System.nanoTime() + 30_000 * MS;
         while ((node.appliedBytes < accepted * body.capacity() || node.journal.admission() != ErrorCode.OK)
                 && System.nanoTime() < deadlineNs) {
-            steps(1, true); // the journal's pool makes the next segment in the background
+            steps(1, true); // the segment pool creates the next segment in the background
         }
         assertThat(node.appliedBytes).isEqualTo(accepted * body.capacity());
         node.answers.clear();
@@ -284,10 +284,10 @@ class ConsensusAgentTest {
             }
         }
         assertThat(node.appliedBytes - appliedBefore).isGreaterThanOrEqualTo(WINDOWS * WINDOW_ENTRIES * 512L);
-        // A log that is not compacted grows its index by a chunk every 1,024 entries and maps a segment now and then;
-        // every window without such an event must not allocate a single byte.
+        // An uncompacted log allocates an index chunk every 1,024 entries and occasionally maps a segment. All other
+        // windows must not allocate.
         assertThat(quietWindows)
-                .as("windows of " + WINDOW_ENTRIES + " entries with 0 bytes")
+                .as("allocation-free windows of " + WINDOW_ENTRIES + " entries")
                 .isGreaterThanOrEqualTo(WINDOWS / 2);
     }
 

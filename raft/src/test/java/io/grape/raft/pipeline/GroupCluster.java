@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes with many groups each, on virtual time and a network that delivers at once. One step is one millisecond. */
+/** A cluster of multi-group nodes with virtual time and a zero-latency network. Each step is one millisecond. */
 final class GroupCluster implements AutoCloseable {
     static final long MS = 1_000_000;
 
@@ -47,7 +47,7 @@ final class GroupCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a node over what its directory holds. */
+    /** Starts a node on its existing data directory. */
     void start(int id) {
         PeerSender sender = new PeerSender() {
             @Override
@@ -78,7 +78,7 @@ final class GroupCluster implements AutoCloseable {
         return seenNs;
     }
 
-    /** Whoever looks at the clock next is paused right after it. */
+    /** Simulates a process pause immediately after the next clock read. */
     void pauseAfterNextLook(long newPauseNs) {
         pauseNs = newPauseNs;
     }
@@ -97,24 +97,27 @@ final class GroupCluster implements AutoCloseable {
         return target.inbound.offerRaft(0, message, offset, length);
     }
 
-    /** From now on senders hear of frames that found no process, and perhaps the same of those that a cut link lost. */
+    /**
+     * Enables port-unreachable errors for frames sent to stopped nodes, and optionally for frames sent over links
+     * that are down.
+     */
     void tellOfClosedPorts(boolean ofCutLinksToo) {
         tellsOfClosedPorts = true;
         cutLinksRefuse = ofCutLinksToo;
     }
 
-    /** Ends a node; what was not forced is whatever the files hold. */
+    /** Stops a node without syncing its journal. */
     void kill(int id) {
         node(id).close();
         nodes.set(id, null);
     }
 
-    /** Cuts one direction of a link, or heals it. */
+    /** Breaks or restores one direction of a link. */
     void cut(int from, int to, boolean isCut) {
         cut[from * members.size() + to] = isCut;
     }
 
-    /** Cuts a node off, both ways. */
+    /** Breaks or restores all links of a node in both directions. */
     void isolate(int id, boolean isCut) {
         for (int other : members) {
             cut(id, other, isCut);
@@ -150,7 +153,7 @@ final class GroupCluster implements AutoCloseable {
         }
     }
 
-    /** The leader of a group that has applied the first entry of its term, or null. */
+    /** Returns the group's leader if it has applied the first entry of its term, otherwise null. */
     @Nullable
     GroupNode leaderOf(int slot) {
         GroupNode found = null;
@@ -202,7 +205,7 @@ final class GroupCluster implements AutoCloseable {
                 .isTrue();
     }
 
-    /** One command to every group; the ring takes as many as it can a step. */
+    /** Proposes one command to every group, stepping periodically to drain the ring. */
     void proposeToAll() throws Exception {
         for (int slot = 0; slot < groupCount; slot++) {
             propose(slot, 64);

@@ -16,9 +16,9 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
-/** One member of many groups over one real journal, stepped by the test. */
+/** A node that hosts many groups on one real journal and is stepped by the test. */
 final class GroupNode implements AutoCloseable, RequestSink {
-    /** Group ids are not slots: the first is this, and each is seven above the one before. */
+    /** The first group id. Ids are offset and spaced apart so that they differ from slot numbers. */
     static final int FIRST_GROUP = 100;
 
     private static final int GROUP_STRIDE = 7;
@@ -37,13 +37,13 @@ final class GroupNode implements AutoCloseable, RequestSink {
     final long[] appliedCommands;
     final long[] appliedBytes;
 
-    /** Whether the state machines get any time. */
+    /** Whether the apply agent runs. */
     boolean applies = true;
 
-    /** The process does nothing before. */
+    /** The node is not stepped before this time. */
     long pausedUntilNs;
 
-    /** Which node this is, of which cluster, and how often it has started. */
+    /** A node's id, cluster members and incarnation. */
     record Life(int nodeId, List<Integer> members, long incarnation) {}
 
     GroupNode(Life life, int groupCount, RaftTiming timing, Path directory, NanoClock clock, PeerSender peers) {
@@ -94,7 +94,7 @@ final class GroupNode implements AutoCloseable, RequestSink {
         return FIRST_GROUP + slot * GROUP_STRIDE;
     }
 
-    /** One turn of every agent. */
+    /** Runs one duty cycle of every agent. */
     int step() throws Exception {
         int work = consensus.doWork();
         work += force.doWork();
@@ -115,7 +115,7 @@ final class GroupNode implements AutoCloseable, RequestSink {
 
     @Override
     public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
-        answers.add("refused " + correlationId + " " + reason);
+        answers.add("rejected " + correlationId + " " + reason);
     }
 
     @Override

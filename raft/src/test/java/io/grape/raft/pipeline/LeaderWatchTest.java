@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pipelines on a network that tells of closed ports, in virtual time. The timeout is 200 ms, a heartbeat 40. */
+/**
+ * Tests fast failover in virtual time on a network that reports closed ports. The election timeout is 200 ms and the
+ * heartbeat interval 40 ms.
+ */
 class LeaderWatchTest {
     private static final int SLOT = 0;
 
@@ -43,7 +46,7 @@ class LeaderWatchTest {
         }
     }
 
-    @ParameterizedTest(name = "groups rest: {0}")
+    @ParameterizedTest(name = "hibernating: {0}")
     @ValueSource(booleans = {false, true})
     void allIdleGroupsOfAKilledNodeAreLedAgainWithinTwoHeartbeats(boolean rest) throws Exception {
         try (GroupCluster cluster = settled(64, GroupNode.TIMING.withHibernationAfter(rest ? 100 * MS : 0), false)) {
@@ -73,7 +76,7 @@ class LeaderWatchTest {
             long before = cluster.frames();
             cluster.run(149);
             assertThat(cluster.frames() - before)
-                    .as("knocks of two, 8 ms apart")
+                    .as("probes from two followers, 8 ms apart")
                     .isBetween(30L, 44L);
             cluster.run(500);
             assertThat(leader.leads(SLOT)).isTrue();
@@ -127,7 +130,7 @@ class LeaderWatchTest {
             long before = cluster.frames();
             cluster.run(1_000);
             assertThat(cluster.frames() - before)
-                    .as("25 heartbeats to two followers, and their answers")
+                    .as("25 heartbeats to two followers, and their replies")
                     .isEqualTo(100);
         }
     }

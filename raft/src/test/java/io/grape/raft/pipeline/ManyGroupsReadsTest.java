@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Linearizable reads of many groups: one round of frames for all of them, or none at all while a lease holds. */
+/** Tests that linearizable reads on many groups share one heartbeat round, and need none while a lease is valid. */
 class ManyGroupsReadsTest {
     private static final int GROUPS = 64;
     private static final int LEASE_PERCENT = 80;
@@ -17,7 +17,7 @@ class ManyGroupsReadsTest {
     @TempDir
     Path directory;
 
-    /** The node that leads most groups, and which. */
+    /** A node and the slots of the groups that it leads. */
     private record Led(GroupNode node, List<Integer> slots) {
         static Led most(GroupCluster cluster) {
             GroupNode node = cluster.living().stream()
@@ -50,7 +50,7 @@ class ManyGroupsReadsTest {
             assertThat(led.node().answers).containsExactlyInAnyOrderElementsOf(led.ready());
             assertThat(cluster.frames() - before)
                     .as(
-                            "a frame to each of two peers, and an answer from each, for %d reads",
+                            "a frame to each of two peers, and a reply from each, for %d reads",
                             led.slots().size())
                     .isEqualTo(4);
         }
@@ -67,21 +67,21 @@ class ManyGroupsReadsTest {
             led.read(cluster);
             led.node().step();
             assertThat(led.node().answers).containsExactlyInAnyOrderElementsOf(led.ready());
-            assertThat(cluster.frames()).as("nobody was asked").isEqualTo(before);
+            assertThat(cluster.frames()).as("no frames sent").isEqualTo(before);
 
-            // The turn has looked at the clock, and then the process stands still for an election timeout.
+            // The duty cycle reads the clock, then the process pauses for an election timeout.
             led.node().answers.clear();
             cluster.isolate(led.node().nodeId, true);
             led.read(cluster);
             cluster.pauseAfterNextLook(GroupNode.TIMING.electionTimeoutNs());
             led.node().step();
-            assertThat(led.node().answers).as("another may lead by now").isEmpty();
+            assertThat(led.node().answers).as("another node may be leader by now").isEmpty();
             cluster.run(300);
-            assertThat(led.node().answers).hasSameSizeAs(led.slots()).allMatch(answer -> answer.startsWith("refused "));
+            assertThat(led.node().answers).hasSameSizeAs(led.slots()).allMatch(answer -> answer.startsWith("rejected "));
         }
     }
 
-    /** Heartbeats of all groups leave at whole intervals of the node's clock, and are answered at once. */
+    /** Runs to the middle of a heartbeat interval. All groups exchange heartbeats at multiples of the interval. */
     private static void runToTheQuietPartOfAnInterval(GroupCluster cluster) throws Exception {
         long intervalNs = GroupNode.TIMING.heartbeatIntervalNs();
         while (cluster.nowNs() % intervalNs != intervalNs / 2) {

@@ -36,7 +36,7 @@ class ManyGroupsScenario {
 
             cluster.run(600);
             assertResting(cluster);
-            // The election timers that were set last are looked at once more, at most two timeouts later.
+            // Already scheduled election timers fire once more, within two timeouts.
             cluster.run(400);
             assertIdleCost(cluster, 3);
 
@@ -82,17 +82,17 @@ class ManyGroupsScenario {
         }
     }
 
-    /** What flows and what is looked at depends on the nodes, not on the groups. */
+    /** Asserts that idle traffic and work depend on the number of nodes, not the number of groups. */
     private static void assertIdleCost(GroupCluster cluster, int nodes) throws Exception {
         long frames = cluster.frames();
         long visits = visits(cluster);
         cluster.run(1_000);
         int links = nodes * (nodes - 1);
-        // One frame on every link: a node that leads no group answers, the others speak anyway.
+        // One frame per link and interval: nodes that lead a group send keepalives, and the others reply.
         assertThat(cluster.frames() - frames)
                 .as("frames in an idle second")
                 .isBetween(SIGNS_OF_LIFE_PER_SECOND * 4L, (long) links * (SIGNS_OF_LIFE_PER_SECOND + 1));
-        assertThat(visits(cluster) - visits).as("groups looked at").isZero();
+        assertThat(visits(cluster) - visits).as("groups visited").isZero();
         assertThat(cluster.living()).allMatch(node -> node.consensus.allRest());
         assertResting(cluster);
     }
@@ -103,7 +103,7 @@ class ManyGroupsScenario {
                 .sum();
     }
 
-    /** Every group has a leader again soon, and they did not all stand at once. */
+    /** Asserts that every group soon has a leader again, and that the elections are spread over time. */
     private static void assertSpreadRecovery(GroupCluster cluster, int groups, int led) throws Exception {
         boolean[] had = new boolean[groups];
         Set<Integer> times = new HashSet<>();
@@ -125,7 +125,7 @@ class ManyGroupsScenario {
             }
         }
         assertThat(left).as("groups without a leader after 3 s").isZero();
-        assertThat(times.size()).as("milliseconds in which leaders came up").isGreaterThan(Math.min(led / 3, 30));
+        assertThat(times.size()).as("distinct milliseconds in which leaders were elected").isGreaterThan(Math.min(led / 3, 30));
     }
 
     @Test
@@ -196,11 +196,11 @@ class ManyGroupsScenario {
             cluster.isolate(old.nodeId, true);
             cluster.read(old, 3, 78);
             cluster.run(150);
-            assertThat(old.answers).as("no quorum, no answer").isEmpty();
+            assertThat(old.answers).as("no response without a quorum").isEmpty();
             cluster.run(1_500);
-            assertThat(old.answers).hasSize(1).allMatch(answer -> answer.startsWith("refused 78"));
+            assertThat(old.answers).hasSize(1).allMatch(answer -> answer.startsWith("rejected 78"));
             assertThat(old.ledGroups())
-                    .as("check-quorum ended every one of its leaders")
+                    .as("check-quorum made it step down in every group")
                     .isZero();
             cluster.awaitLeaders(1_000);
             cluster.isolate(old.nodeId, false);
@@ -238,7 +238,7 @@ class ManyGroupsScenario {
             GroupNode again = cluster.node(victim.nodeId);
             for (int slot = 0; slot < 64; slot++) {
                 assertThat(own[slot] || again.groups.at(slot).status().leaderNodeId() >= 0)
-                        .as("slot %d hears its leader well before an election timeout", slot)
+                        .as("slot %d has a known leader well before the election timeout", slot)
                         .isTrue();
             }
             cluster.run(1_500);
@@ -247,7 +247,7 @@ class ManyGroupsScenario {
             for (int slot = 0; slot < 64; slot++) {
                 if (!own[slot]) {
                     assertThat(cluster.leaderOf(slot).groups.at(slot).status().term())
-                            .as("slot %d has its leader still", slot)
+                            .as("slot %d keeps its leader", slot)
                             .isEqualTo(terms[slot]);
                 }
             }

@@ -54,9 +54,9 @@ class ManyGroupsTest {
         }
         node.consensus.doWork();
         assertThat(node.consensus.counters().flushes() - before).isEqualTo(1);
-        assertThat(node.appliedCommands).as("before the force").containsOnly(0);
+        assertThat(node.appliedCommands).as("before the sync").containsOnly(0);
         one.run(3);
-        assertThat(node.appliedCommands).as("after it, of every group").containsOnly(1);
+        assertThat(node.appliedCommands).as("after the sync").containsOnly(1);
         assertThat(node.consensus.counters().flushes() - before).isEqualTo(1);
     }
 
@@ -94,7 +94,7 @@ class ManyGroupsTest {
         one.run(1);
         assertThat(node.consensus.counters().unknownGroups()).isEqualTo(4);
         assertThat(node.answers)
-                .containsExactly("refused 8 " + RequestSink.NOT_LEADER, "refused 9 " + RequestSink.NOT_LEADER);
+                .containsExactly("rejected 8 " + RequestSink.NOT_LEADER, "rejected 9 " + RequestSink.NOT_LEADER);
     }
 
     @Test
@@ -106,12 +106,12 @@ class ManyGroupsTest {
         long before = node.consensus.counters().visits();
         one.run(100);
         assertThat(node.consensus.counters().visits() - before)
-                .as("a single voter has nothing due")
+                .as("a single voter has no timers")
                 .isZero();
         one.propose(700, 100);
         one.run(5);
         assertThat(node.consensus.counters().visits() - before)
-                .as("the proposal, and its force")
+                .as("one visit for the proposal and one for its sync")
                 .isEqualTo(2);
     }
 
@@ -160,7 +160,7 @@ class ManyGroupsTest {
                     TimeoutNowDecoder.sourceNodeIdEncodingOffset(),
                     InstallSnapshotDecoder.sourceNodeIdEncodingOffset()
                 })
-                .as("and what leaders send goes on with theirs")
+                .as("the sender id follows the group id in leader messages")
                 .containsOnly(Integer.BYTES);
     }
 
@@ -185,10 +185,10 @@ class ManyGroupsTest {
             quietWindows += threads.getThreadAllocatedBytes(id) == before ? 1 : 0;
         }
         assertThat(node.appliedBytes[63] - appliedBefore).isGreaterThanOrEqualTo((WINDOWS * WINDOW_TURNS - 1) * 512L);
-        // A log that is not compacted grows its index by a chunk every 1,024 entries and maps a segment now and then;
-        // every window without such an event must not allocate a single byte.
+        // An uncompacted log allocates an index chunk every 1,024 entries and occasionally maps a segment. All other
+        // windows must not allocate.
         assertThat(quietWindows)
-                .as("windows of " + WINDOW_TURNS * 64 + " entries with 0 bytes")
+                .as("allocation-free windows of " + WINDOW_TURNS * 64 + " entries")
                 .isGreaterThanOrEqualTo(WINDOWS / 3);
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a pipeline does with frames of heartbeats. */
+/** Tests how a pipeline sends and receives coalesced heartbeats. */
 class NodeFramesTest {
     private static final GroupNode.Life NODE = new GroupNode.Life(0, List.of(0, 1, 2), 1);
 
@@ -27,7 +27,7 @@ class NodeFramesTest {
                     .filter(n -> n.ledGroups() > 5)
                     .findFirst()
                     .orElseThrow();
-            // Between two heartbeats, so that nothing but the reads is due.
+            // Run to a point between heartbeats, so that only the reads cause traffic.
             while (cluster.nowNs() % GroupNode.TIMING.heartbeatIntervalNs() != 10 * GroupCluster.MS) {
                 cluster.run(1);
             }
@@ -56,7 +56,7 @@ class NodeFramesTest {
             long before = cluster.frames();
             cluster.run(1_000);
             assertThat(cluster.frames() - before)
-                    .as("frames and answers on six links in 25 intervals")
+                    .as("frames and replies on six links in 25 intervals")
                     .isBetween(150L, 2L * 6 * 25);
         }
     }
@@ -84,7 +84,7 @@ class NodeFramesTest {
             assertThat(node.consensus.counters().unknownGroups()).isEqualTo(2);
             assertThat(node.groups.at(0).status().leaderNodeId()).isEqualTo(1);
             assertThat(node.groups.at(1).status().leaderNodeId()).isEqualTo(1);
-            assertThat(sent).as("one answer for both").containsExactly("1 68");
+            assertThat(sent).as("one reply for both groups").containsExactly("1 68");
         }
     }
 
@@ -104,7 +104,7 @@ class NodeFramesTest {
             assertThat(sent).containsExactly("1 68 32");
             assertThat(node.consensus.counters().malformedFrames()).isEqualTo(1);
             node.step();
-            assertThat(sent).as("owed once").hasSize(1);
+            assertThat(sent).as("only one reply").hasSize(1);
         }
     }
 

@@ -14,7 +14,7 @@ class PendingReadsTest {
     private final RequestSink sink = new RequestSink() {
         @Override
         public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
-            events.add("refused " + sessionId + "/" + correlationId + " " + reason + " " + leaderNodeId);
+            events.add("rejected " + sessionId + "/" + correlationId + " " + reason + " " + leaderNodeId);
         }
 
         @Override
@@ -69,7 +69,7 @@ class PendingReadsTest {
     void refusesAReadThatWaitedTooLong() {
         add(1, "q", 10, 100);
         assertThat(poll(9, 100)).isEqualTo(1);
-        assertThat(events).containsExactly("refused 1/101 " + RequestSink.INDEX_NOT_REACHED + " -1");
+        assertThat(events).containsExactly("rejected 1/101 " + RequestSink.INDEX_NOT_REACHED + " -1");
     }
 
     @Test
@@ -98,7 +98,7 @@ class PendingReadsTest {
         assertThat(add(3, "s", -1, 100)).isEqualTo(-1);
         reads.failed(token, sink, RequestSink.NOT_LEADER);
         reads.failed(token, sink, RequestSink.NOT_LEADER);
-        assertThat(events).containsExactly("refused 1/101 " + RequestSink.NOT_LEADER + " 2");
+        assertThat(events).containsExactly("rejected 1/101 " + RequestSink.NOT_LEADER + " 2");
         poll(0, 0);
         assertThat(add(3, "s", -1, 100)).isNotEqualTo(-1);
     }

@@ -19,9 +19,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * One member with a real journal, stepped by the test: nothing runs on its own, and a force happens when it is told to.
- */
+/** A single-group node with a real journal. The test steps its agents and controls when the journal is synced. */
 final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
     static final int GROUP = 0;
     private static final long MS = 1_000_000;
@@ -80,7 +78,7 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
         apply = new ApplyAgent(log, consensus.published(), applied, this, ApplyAgent.Turn.of(64));
     }
 
-    /** One turn of every agent; the force only when asked. */
+    /** Runs one duty cycle of every agent, optionally including the sync agent. */
     void step(boolean withForce) throws Exception {
         consensus.doWork();
         if (withForce) {
@@ -95,7 +93,7 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
 
     @Override
     public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
-        answers.add("refused " + correlationId + " " + reason);
+        answers.add("rejected " + correlationId + " " + reason);
     }
 
     @Override

@@ -43,7 +43,7 @@ class ReadySlotsTest {
         assertThat(ready.take(2)).isEqualTo(2L);
     }
 
-    /** The taker looks only at slots whose bit it took, and must still see the last index of every one. */
+    /** The consumer reads only the slots whose bits it cleared, and must still see the final index of every slot. */
     @Test
     void noPublishedIndexIsMissedByTheOtherThread() throws Exception {
         ReadySlots ready = new ReadySlots(SLOTS);

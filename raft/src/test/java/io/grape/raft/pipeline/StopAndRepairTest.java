@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members with real journals on a virtual clock: a clean stop of the leader, and a member whose file is damaged. */
+/** Tests clean leader shutdown and journal repair, using three members with real journals and a virtual clock. */
 class StopAndRepairTest {
     private static final long MS = 1_000_000;
     private static final List<Integer> MEMBERS = List.of(0, 1, 2);
@@ -93,7 +93,7 @@ class StopAndRepairTest {
             steps(1);
         }
         PipelineNode successor = awaitLeader();
-        assertThat(nowNs - asked).as("the election timeout is 100 ms at least").isLessThan(50 * MS);
+        assertThat(nowNs - asked).as("the election timeout is at least 100 ms").isLessThan(50 * MS);
         assertThat(successor).isNotSameAs(leader);
         assertThat(successor.consensus.status().term()).as("one election").isEqualTo(term + 1);
         propose(successor, "after");
@@ -177,10 +177,10 @@ class StopAndRepairTest {
             damaged.step(true);
         }
         assertThat(other.appliedTexts).doesNotContain("with two");
-        assertThat(leader.appliedTexts).as("its acks count again").contains("with two");
+        assertThat(leader.appliedTexts).as("the repaired member counts towards the quorum").contains("with two");
     }
 
-    /** Flips a bit of an entry, where it was forced long ago. */
+    /** Flips a bit in the already synced entry that contains {@code text}. */
     private static void damage(Path node, String text) throws IOException {
         byte[] wanted = text.getBytes(StandardCharsets.US_ASCII);
         try (Stream<Path> files = Files.walk(node)) {
@@ -197,6 +197,6 @@ class StopAndRepairTest {
                 }
             }
         }
-        throw new AssertionError(text + " is in no segment");
+        throw new AssertionError(text + " not found in any segment");
     }
 }

@@ -48,7 +48,7 @@ class TickWheelTest {
         assertThat(due.count()).isEqualTo(3);
     }
 
-    /** Against a model: whoever schedules again when told too early is told exactly when its time has come. */
+    /** Checks against a model that a slot which is rescheduled after each early expiry fires on time. */
     @Test
     void noSlotIsEverForgottenWhateverTheOrderAndThePauses() {
         for (int seed = 0; seed < 20; seed++) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients wait for whoever leads: it should be a node that can answer, and not change without a cause. */
+/** Tests that leadership goes to a node that can serve requests promptly, and does not change unnecessarily. */
 class WhoLeadsTest {
     private static final int SLOT = 0;
 
@@ -44,7 +44,7 @@ class WhoLeadsTest {
         }
     }
 
-    /** Whether a node leads within so many milliseconds, in which the group is written to. */
+    /** Returns whether the node becomes leader within {@code ms} milliseconds, optionally under write load. */
     private boolean leadsWithin(GroupNode node, int ms, boolean isWritten) throws Exception {
         for (int at = 0; at < ms && !node.leads(SLOT); at++) {
             if (isWritten && at % 50 == 0 && cluster.leaderOf(SLOT) != null) {
@@ -60,12 +60,12 @@ class WhoLeadsTest {
         GroupNode behind = cluster.node((leader().nodeId + 1) % 3);
         behind.applies = false;
         preferOnAll(behind);
-        assertThat(leadsWithin(behind, 10_000, true)).as("while it is behind").isFalse();
+        assertThat(leadsWithin(behind, 10_000, true)).as("while lagging").isFalse();
         assertThat(leadsWithin(behind, 10_000, false))
-                .as("and nothing is written any more")
+                .as("while lagging without writes")
                 .isFalse();
         behind.applies = true;
-        assertThat(leadsWithin(behind, 10_000, true)).as("once it is not").isTrue();
+        assertThat(leadsWithin(behind, 10_000, true)).as("after catching up").isTrue();
     }
 
     @Test
@@ -82,7 +82,7 @@ class WhoLeadsTest {
             assertThat(leadsWithin(cold, 10_000, true)).as("while it is cold").isFalse();
             isWarm.set(isWarmInTheEnd);
             assertThat(leadsWithin(cold, isWarmInTheEnd ? 10_000 : 310_000, true))
-                    .as("in the end")
+                    .as("after warm-up or timeout")
                     .isTrue();
         }
     }
@@ -142,7 +142,7 @@ class WhoLeadsTest {
         assertThat(leader.groups.at(SLOT).group.roleReason()).isEqualTo(RoleReason.QUORUM_LOST);
     }
 
-    /** Turns of 60 ms, one after the other, as on a machine that has far too much to do. */
+    /** Runs duty cycles 60 ms apart, as on an overloaded machine. */
     private void runLate(int turns) throws Exception {
         for (int turn = 0; turn < turns; turn++) {
             for (GroupNode node : cluster.living()) {

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Falsified copies of a trace, each of which breaks a rule of the protocol. */
+/** Generates mutants of a trace, each of which violates one rule of the protocol. */
 public final class Falsifications {
     private final List<TraceEvent> events;
     private final int perKind;
 
-    /** @param perKind how many copies of each kind, spread over the trace */
+    /** @param perKind maximum number of mutants of each kind, spread across the trace */
     public Falsifications(List<TraceEvent> events, int perKind) {
         this.events = events;
         this.perKind = perKind;
     }
 
-    /** Returns the falsified copies; a kind for which the trace has no place is left out. */
+    /** Returns the mutants, omitting kinds that do not apply to this trace. */
     public List<TraceMutant> all() {
         List<TraceMutant> all = new ArrayList<>();
         commitIndexRaisedByOne(all);
@@ -31,7 +31,7 @@ public final class Falsifications {
         return all;
     }
 
-    /** The state after the event changed, and the replica goes on from there. */
+    /** Increments the commit index recorded after an event. */
     private void commitIndexRaisedByOne(List<TraceMutant> all) {
         for (int i : places(i -> commitRose(i) && next(i) >= 0)) {
             TraceEvent event = events.get(i);
@@ -40,7 +40,7 @@ public final class Falsifications {
         }
     }
 
-    /** A message that changed what the replica goes on from. */
+    /** Removes the receipt of a message that changed the replica's state. */
     private void receiveLeftOut(List<TraceMutant> all) {
         for (int i : places(i -> events.get(i).is("receive")
                 && previous(i) >= 0
@@ -48,11 +48,11 @@ public final class Falsifications {
                 && next(i) >= 0
                 && !events.get(next(i)).is("receive")
                 && !events.get(next(i)).is("restart"))) {
-            all.add(new TraceMutant("a receive left out", i, i + 1, List.of()));
+            all.add(new TraceMutant("an omitted receive", i, i + 1, List.of()));
         }
     }
 
-    /** The vote that made the majority is not received. */
+    /** Removes the receipt of the vote that completed the majority. */
     private void leaderWithoutQuorum(List<TraceMutant> all) {
         for (int i : places(i -> events.get(i).receives("VoteReply")
                 && i + 1 < events.size()
@@ -62,7 +62,7 @@ public final class Falsifications {
         }
     }
 
-    /** A vote that was refused, because it was given already, is given. */
+    /** Grants a vote that was rejected because the replica had already voted. */
     private void doubleVote(List<TraceMutant> all) {
         for (int i : places(this::refusesASecondVote)) {
             TraceEvent event = events.get(i);
@@ -86,7 +86,7 @@ public final class Falsifications {
                 && event.view().vote() != event.message().from();
     }
 
-    /** An acknowledgement of one entry more than there is. */
+    /** Acknowledges one entry beyond the end of the log. */
     private void ackBeyondTheLog(List<TraceMutant> all) {
         for (int i : places(i -> events.get(i).receives("AppendRequest") && acceptsItsLastEntry(i))) {
             TraceEvent event = events.get(i);
@@ -104,7 +104,7 @@ public final class Falsifications {
                 && sent.getFirst().argument(4).equals(last);
     }
 
-    /** The leader hears of entries before the follower's disk has them: the force moves behind the receive. */
+    /** Moves a follower's sync to after the leader receives the corresponding acknowledgement. */
     private void ackThatOvertakesTheDisk(List<TraceMutant> all) {
         int found = 0;
         for (int i = 0; i < events.size() && found < perKind; i++) {
@@ -115,12 +115,12 @@ public final class Falsifications {
             }
             List<TraceEvent> moved = new ArrayList<>(events.subList(i + 1, received + 1));
             moved.add(force);
-            all.add(new TraceMutant("an acknowledgement that overtakes the disk", i, received + 1, moved));
+            all.add(new TraceMutant("an acknowledgement before the sync", i, received + 1, moved));
             found++;
         }
     }
 
-    /** Where an acknowledgement of just what this force made durable is first received. */
+    /** Returns the position at which an acknowledgement of this sync's entries is first received, or -1. */
     private int firstReceiveOfNewAckOf(int force) {
         TraceEvent.View view = events.get(force).view();
         boolean isNew =
@@ -138,8 +138,8 @@ public final class Falsifications {
     }
 
     /**
-     * A leader commits before it hears the acknowledgement that allows it. Where voters change an earlier one may have been
-     * enough: the code looks again with the next answer only.
+     * Moves a commit to before the acknowledgement that allowed it. Skips traces with membership changes, where an
+     * earlier acknowledgement may suffice because the core re-evaluates the quorum only on the next response.
      */
     private void commitBeforeTheAck(List<TraceMutant> all) {
         if (events.stream().anyMatch(e -> e.is("configuration"))) {
@@ -168,7 +168,7 @@ public final class Falsifications {
         return new TraceMutant(name, i, i + 1, List.of(by));
     }
 
-    /** The event of the same node before this one, or -1. */
+    /** Returns the position of the same node's previous event, or -1. */
     private int previous(int i) {
         int node = events.get(i).node();
         int j = i - 1;
@@ -178,7 +178,7 @@ public final class Falsifications {
         return j;
     }
 
-    /** The event of the same node after this one, or -1. */
+    /** Returns the position of the same node's next event, or -1. */
     private int next(int i) {
         int node = events.get(i).node();
         for (int j = i + 1; j < events.size(); j++) {
@@ -189,7 +189,7 @@ public final class Falsifications {
         return -1;
     }
 
-    /** At most so many places of a kind, spread evenly. */
+    /** Returns an evenly spaced sample of the matching positions. */
     private List<Integer> places(IntPredicate fits) {
         List<Integer> all =
                 IntStream.range(0, events.size()).filter(fits).boxed().toList();

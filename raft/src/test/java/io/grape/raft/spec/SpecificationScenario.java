@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The specification itself: small models hold in every state, and a broken rule is noticed. */
+/**
+ * Model-checks the TLA+ specification. Small models must satisfy all invariants, and each injected bug must violate
+ * one.
+ */
 @Tag("slow")
 class SpecificationScenario {
     @TempDir
@@ -26,7 +29,7 @@ class SpecificationScenario {
         assertThat(run.distinctStates()).isGreaterThan(leastStates);
     }
 
-    @ParameterizedTest(name = "{0} breaks {2}")
+    @ParameterizedTest(name = "{0} violates {2}")
     @CsvSource({
         "voteTwice, MCElection, OneVotePerTerm",
         "voteBeforeDurable, MCElection, OneVotePerTerm",

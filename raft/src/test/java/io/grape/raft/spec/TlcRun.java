@@ -14,19 +14,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One run of the model checker TLC in a process of its own, with a heap of 1 GB; a long one takes two workers.
+ * The result of running the TLC model checker in a separate process with a 1 GB heap. Long runs use two workers.
  *
- * @param output all that it printed
+ * @param output TLC's combined standard output and error
  */
 public record TlcRun(String output) {
-    /** Where the specification is; tests run in the directory of their module, this one or another. */
+    /** The specification directory, resolved so that tests in sibling modules can also use it. */
     public static final Path SPECIFICATION =
             Path.of("..", "raft", "src", "spec").toAbsolutePath().normalize();
 
-    /** The compiler's flag for a run of a few seconds: half the processor time of the default. */
+    /** JIT flag for runs of a few seconds, which halves their CPU time. */
     public static final String SHORT = "-XX:TieredStopAtLevel=1";
 
-    /** The compiler's flag for a longer run. */
+    /** JIT flag for longer runs. */
     public static final String LONG = "-XX:+TieredCompilation";
 
     private static final Pattern STATES =
@@ -38,11 +38,11 @@ public record TlcRun(String output) {
     private static final long LIMIT_SECONDS = 300;
 
     /**
-     * Checks a module of the directory, which also gets what TLC writes, together with the modules of the specification.
+     * Copies the specification into the directory and runs TLC there.
      *
-     * @param module        name of the module, whose file is in the directory or in the specification
-     * @param configuration text of TLC's configuration
-     * @param compiler      {@link #SHORT} or {@link #LONG}
+     * @param module name of a module in the directory or in the specification
+     * @param configuration contents of the TLC configuration file
+     * @param compiler {@link #SHORT} or {@link #LONG}
      */
     public static TlcRun of(Path directory, String module, String configuration, String compiler) {
         try {
@@ -64,7 +64,7 @@ public record TlcRun(String output) {
                     .start();
             try {
                 if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("TLC took longer than " + LIMIT_SECONDS + " s over " + module);
+                    throw new IllegalStateException("TLC timed out after " + LIMIT_SECONDS + " s on module " + module);
                 }
             } finally {
                 process.destroyForcibly();
@@ -74,7 +74,7 @@ public record TlcRun(String output) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while TLC ran", e);
+            throw new IllegalStateException("interrupted while waiting for TLC", e);
         }
     }
 
@@ -103,43 +103,43 @@ public record TlcRun(String output) {
                 module);
     }
 
-    /** Whether every state was looked at and none broke anything. */
+    /** Returns whether TLC explored every state without finding a violation. */
     public boolean passed() {
         return output.contains("Model checking completed. No error has been found.")
                 && STATES.matcher(output).find();
     }
 
-    /** Returns the name of the property that broke, or an empty text. */
+    /** Returns the name of the violated property, or an empty string. */
     public String violated() {
         Matcher matcher = VIOLATED.matcher(output);
         return matcher.find() ? matcher.group(1) : "";
     }
 
-    /** Returns how many distinct states there are, or 0 if the run did not come to its end. */
+    /** Returns the number of distinct states, or 0 if the run did not complete. */
     public long distinctStates() {
         Matcher matcher = STATES.matcher(output);
         return matcher.find() ? Long.parseLong(matcher.group(2)) : 0;
     }
 
-    /** Returns how many steps the longest of the shortest behaviours has. */
+    /** Returns the depth of the state graph search. */
     public long depth() {
         Matcher matcher = DEPTH.matcher(output);
         return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
     }
 
-    /** Whether the trace, or one of its mutants, counted from 1, is a behaviour of the specification. */
+    /** Returns whether the specification accepts the original trace (0) or the given mutant (numbered from 1). */
     public boolean accepts(int mutant) {
         return output.contains("<<\"ACCEPTED\", " + mutant + ">>");
     }
 
-    /** Returns the output without the lines that say how far each trace came. */
+    /** Returns the output without progress and parser messages. */
     public String withoutProgress() {
         return output.lines()
                 .filter(l -> !REACHED.matcher(l).find() && !l.startsWith("Parsing") && !l.startsWith("Semantic"))
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns the first event that no behaviour explains, for the trace and for its mutants, as TLC reached it. */
+    /** Maps the original trace (0) and each mutant to the first event that the specification could not match. */
     public Map<Integer, Integer> reached() {
         Map<Integer, Integer> reached = new TreeMap<>();
         Matcher matcher = REACHED.matcher(output);

@@ -8,26 +8,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Lets TLC say which traces are behaviours of the specification. {@code -Dgrape.raft.traceDirectory=d} keeps the modules. */
+/**
+ * Validates traces against the TLA+ specification using TLC. Set {@code -Dgrape.raft.traceDirectory=d} to keep the
+ * generated modules.
+ */
 public final class TraceCheck {
     private final Path directory;
 
-    /**
-     * @param temporary where the modules go, unless they are to be kept
-     */
+    /** @param temporary directory for generated modules, unless the system property overrides it */
     public TraceCheck(Path temporary) throws IOException {
         String kept = System.getProperty("grape.raft.traceDirectory");
         directory = kept == null ? temporary : Files.createDirectories(Path.of(kept));
     }
 
-    /** The trace is a behaviour, and none of its falsified copies is. */
+    /** Asserts that the specification accepts the trace and rejects all of its mutants. */
     public void assertIsBehaviour(TraceModule trace) throws IOException {
         TlcRun tlc = run(trace);
         List<TraceEvent> events = trace.events();
         int end = tlc.reached().getOrDefault(0, 0);
         assertThat(tlc.accepts(0))
                 .as(
-                        "no step of the specification explains event %d of %s: %s%n%s",
+                        "no step of the specification matches event %d of %s: %s%n%s",
                         end,
                         trace.name(),
                         end > 0 && end <= events.size() ? events.get(end - 1) : "",
@@ -44,7 +45,7 @@ public final class TraceCheck {
         }
         System.out.printf(
                 Locale.ROOT,
-                "%s: %d events accepted, %d falsified copies rejected, %d states; %s%n",
+                "%s: %d events accepted, %d mutants rejected, %d states; %s%n",
                 trace.name(),
                 events.size(),
                 mutants.size(),
@@ -52,7 +53,7 @@ public final class TraceCheck {
                 trace.contents());
     }
 
-    /** No behaviour explains the trace of something that is broken. */
+    /** Asserts that the specification rejects the trace. */
     public void assertIsNoBehaviour(TraceModule trace) throws IOException {
         TlcRun tlc = run(trace);
         int end = tlc.reached().getOrDefault(0, 0);

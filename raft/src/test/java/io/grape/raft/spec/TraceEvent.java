@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * One step of one replica, its disk or its process.
+ * One step of a replica in a trace, including syncs and restarts.
  *
- * @param action  name that {@code GrapeTrace.tla} knows
- * @param node    who did it
- * @param fields  further fields of the record, as TLA+ expressions
- * @param message what was received, or sent by an action of its own; else null
- * @param sent    what else was put out
- * @param view    the replica's state after it
+ * @param action action name in {@code GrapeTrace.tla}
+ * @param node id of the node that took the step
+ * @param fields additional record fields, as TLA+ expressions
+ * @param message the message that this action receives or sends, or null
+ * @param sent messages sent during the step
+ * @param view the replica's state after the step
  */
 public record TraceEvent(
         String action, int node, Map<String, String> fields, TraceMessage message, List<TraceMessage> sent, View view) {
-    /** State of a replica as far as the specification has it; a vote for nobody is -1. */
+    /** The part of a replica's state that the specification models. {@code vote} is -1 if no vote was cast. */
     public record View(String role, long term, int vote, long commit, long last, long lastTerm, long durable) {
         @Override
         public String toString() {
@@ -26,12 +26,12 @@ public record TraceEvent(
                     + lastTerm + ", " + durable + ">>";
         }
 
-        /** A copy with another commit index. */
+        /** Returns a copy with the given commit index. */
         public View withCommit(long newCommit) {
             return new View(role, term, vote, newCommit, last, lastTerm, durable);
         }
 
-        /** A copy with another vote. */
+        /** Returns a copy with the given vote. */
         public View withVote(int newVote) {
             return new View(role, term, newVote, commit, last, lastTerm, durable);
         }
@@ -43,22 +43,22 @@ public record TraceEvent(
         sent = new ArrayList<>(sent);
     }
 
-    /** Whether it is such an action. */
+    /** Returns whether this event has the given action. */
     public boolean is(String wanted) {
         return action.equals(wanted);
     }
 
-    /** Whether it is the receipt of such a message. */
+    /** Returns whether this event receives a message of the given type. */
     public boolean receives(String operator) {
         return is("receive") && message.isA(operator);
     }
 
-    /** A copy after which the state is another one. */
+    /** Returns a copy with the given resulting state. */
     public TraceEvent withView(View newView) {
         return new TraceEvent(action, node, fields, message, sent, newView);
     }
 
-    /** A copy that puts out something else. */
+    /** Returns a copy with the given sent messages. */
     public TraceEvent withSent(List<TraceMessage> newSent) {
         return new TraceEvent(action, node, fields, message, newSent, view);
     }

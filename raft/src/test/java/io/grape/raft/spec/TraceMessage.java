@@ -20,10 +20,10 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
 /**
- * A Raft message as the specification writes it: an operator of {@code GrapeRaft.tla} and its arguments.
+ * A Raft message in TLA+ notation: an operator of {@code GrapeRaft.tla} and its arguments.
  *
- * @param operator  the operator that builds the record
- * @param arguments TLA+ expressions; the first is the sender, the second the receiver and the third the term
+ * @param operator the operator that builds the message record
+ * @param arguments TLA+ expressions, starting with the sender, the receiver and the term
  */
 public record TraceMessage(String operator, List<String> arguments) {
     /** Copies the arguments. */
@@ -35,7 +35,7 @@ public record TraceMessage(String operator, List<String> arguments) {
         this(operator, Arrays.stream(arguments).map(String::valueOf).toList());
     }
 
-    /** Whether it is built by this operator. */
+    /** Returns whether this message uses the given operator. */
     public boolean isA(String wanted) {
         return operator.equals(wanted);
     }
@@ -55,7 +55,7 @@ public record TraceMessage(String operator, List<String> arguments) {
         return Integer.parseInt(argument(1));
     }
 
-    /** A copy with one argument changed. */
+    /** Returns a copy with one argument replaced. */
     public TraceMessage with(int i, String value) {
         List<String> changed = new ArrayList<>(arguments);
         changed.set(i, value);
@@ -67,19 +67,19 @@ public record TraceMessage(String operator, List<String> arguments) {
         return operator + "(" + String.join(", ", arguments) + ")";
     }
 
-    /** A heartbeat that travels in a frame, or the answer to one. */
+    /** Creates a coalesced heartbeat or heartbeat response. */
     static TraceMessage beat(boolean isAnswer, int from, int to, long term, long index, long indexTerm) {
         return isAnswer
                 ? new TraceMessage("HeartbeatAnswer", from, to, term)
                 : new TraceMessage("Heartbeat", from, to, term, index, indexTerm);
     }
 
-    /** Whether it only says which life a node lives: the specification has no lives, so to it nothing happens. */
+    /** Returns whether the message belongs to the identity handshake, which the specification does not model. */
     static boolean isIntroduction(DirectBuffer buffer, int offset) {
         return new MessageHeaderDecoder().wrap(buffer, offset).templateId() == IntroductionDecoder.TEMPLATE_ID;
     }
 
-    /** Decodes a message, or returns null for one that the specification does not know. */
+    /** Decodes a message, or returns null if the specification does not model its type. */
     static TraceMessage decode(int toNodeId, DirectBuffer buffer, int offset) {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
         return switch (header.templateId()) {
@@ -148,7 +148,7 @@ public record TraceMessage(String operator, List<String> arguments) {
                 m.leaderCommit());
     }
 
-    /** An entry as the specification writes it; a command is the hash of its payload. */
+    /** Formats an entry in TLA+ notation. A command is represented by the hash of its payload. */
     static String entry(long term, short type, DirectBuffer payload, int offset, int length) {
         if (type == EntryType.NO_OP.value()) {
             return "NoOp(" + term + ")";
@@ -165,7 +165,7 @@ public record TraceMessage(String operator, List<String> arguments) {
         return Arrays.hashCode(bytes) & 0xFFFFFF;
     }
 
-    /** Voters, outgoing voters and learners, as three arguments. */
+    /** Formats the incoming voters, outgoing voters and learners as three arguments. */
     static String members(DirectBuffer payload, int offset, int length) {
         Membership m = ConfigurationCodec.decode(payload, offset, length);
         return set(m.incomingCount(), m::incoming)

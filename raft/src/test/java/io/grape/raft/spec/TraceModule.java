@@ -7,21 +7,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A trace and its mutants as a TLA+ module with its configuration.
+ * A trace and its mutants, rendered as a TLA+ module and TLC configuration.
  *
- * @param name        module name
- * @param nodes       nodes, numbered from 0
- * @param firstVoters how many of them vote at first
+ * @param name module name
+ * @param nodes number of nodes, with ids starting at 0
+ * @param firstVoters number of initial voters
  */
 public record TraceModule(String name, int nodes, int firstVoters, List<TraceEvent> events, List<TraceMutant> mutants) {
     private static final int MUTANTS_PER_KIND = 4;
 
-    /** Returns a trace with falsified copies of every kind that it has a place for. */
+    /** Creates a module with the trace and all applicable kinds of mutant. */
     public static TraceModule of(String name, int nodes, int firstVoters, List<TraceEvent> events) {
         return new TraceModule(name, nodes, firstVoters, events, new Falsifications(events, MUTANTS_PER_KIND).all());
     }
 
-    /** Returns how often each action is in it, each kind of falsified copy, and a cut of a log. */
+    /** Counts the occurrences of each action, each kind of mutant, and log truncations (key {@code cut}). */
     public Map<String, Integer> contents() {
         Map<String, Integer> contents = new TreeMap<>();
         events.forEach(e -> contents.merge(e.action(), 1, Integer::sum));
@@ -46,7 +46,7 @@ public record TraceModule(String name, int nodes, int firstVoters, List<TraceEve
     }
 
     private static String mutant(TraceMutant mutant) {
-        // Sequences begin at 1 there.
+        // TLA+ sequences are indexed from 1.
         return "[from |-> " + (mutant.from() + 1) + ", to |-> " + (mutant.to() + 1) + ", by |-> "
                 + sequence(mutant.by()) + "]";
     }

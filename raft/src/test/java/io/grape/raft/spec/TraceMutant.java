@@ -3,10 +3,10 @@ package io.grape.raft.spec;
 import java.util.List;
 
 /**
- * A falsified trace: the events {@code from} to {@code to - 1}, counted from 0, are replaced.
+ * A trace mutation that replaces the events in the zero-based range {@code [from, to)}.
  *
- * @param name what was falsified
- * @param by   what stands there instead
+ * @param name description of the mutation
+ * @param by the replacement events
  */
 public record TraceMutant(String name, int from, int to, List<TraceEvent> by) {
     @Override

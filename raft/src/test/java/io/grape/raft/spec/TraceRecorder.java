@@ -12,11 +12,10 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * Turns what the replicas of one group tell, and what their disks and processes go through, into events of the
- * specification.
+ * Converts the trace callbacks, syncs and restarts of one group's replicas into events of the TLA+ specification.
  *
- * <p>An event is open until its replica begins the next one; what the replica does meanwhile belongs to it. The state after
- * it is what the calls say, not what the replica holds: a call that is missing shows as a contradiction.
+ * <p>An event stays open and collects its replica's callbacks until that replica starts the next event. The resulting
+ * state is derived from the callbacks rather than read from the replica, so a missing callback fails validation.
  */
 public final class TraceRecorder {
     private final List<TraceEvent> events = new ArrayList<>();
@@ -26,7 +25,7 @@ public final class TraceRecorder {
     /** Creates an empty recorder. */
     public TraceRecorder() {}
 
-    /** Returns the trace to give to a node's replica, for all of its lives. */
+    /** Returns the trace listener for a node, shared by all of its incarnations. */
     public RaftTrace of(int nodeId) {
         return replica(nodeId);
     }
@@ -35,31 +34,34 @@ public final class TraceRecorder {
         return replicas.computeIfAbsent(nodeId, Replica::new);
     }
 
-    /** The disk made so many operations durable; the replica is about to be told. */
+    /** Records that a sync made the given number of operations durable. Call this before notifying the replica. */
     public void forced(int nodeId, int operations) {
         replica(nodeId).open("force", Map.of("count", Integer.toString(operations)), null);
     }
 
-    /** The process died with this log; so many unforced operations were kept. The replica is about to be constructed. */
+    /**
+     * Records a crash, with the number of unsynced operations that survived and the recovered log. Call this before
+     * constructing the new replica.
+     */
     public void restarting(int nodeId, int survivors, RaftLog recovered) {
         replica(nodeId).restarting(survivors, recovered);
     }
 
-    /** Returns how many events there are, the open ones included. */
+    /** Returns the number of events, including open ones. */
     public int count() {
         return events.size();
     }
 
-    /** Ends all open events and returns what was recorded. */
+    /** Closes all open events and returns the trace. */
     public List<TraceEvent> finish() {
         if (beyondSpecification) {
-            throw new IllegalStateException("the specification knows no snapshots");
+            throw new IllegalStateException("trace contains snapshots, which the specification does not model");
         }
         replicas.values().forEach(Replica::close);
         return List.copyOf(events);
     }
 
-    /** One replica's part, through all of its lives. */
+    /** Records the events of one replica across all of its incarnations. */
     private final class Replica implements RaftTrace {
         private final int nodeId;
         private final List<Long> terms = new ArrayList<>();
@@ -108,7 +110,7 @@ public final class TraceRecorder {
                 open("restart", Map.of("survivors", Integer.toString(survivors)), null);
                 survivors = -1;
             } else if (newTerm != 0 || lastIndex != 0) {
-                throw new IllegalStateException("a first life must begin with an empty disk");
+                throw new IllegalStateException("the first incarnation must start with empty storage");
             }
             role = "follower";
             term = newTerm;
@@ -157,7 +159,8 @@ public final class TraceRecorder {
             if (!isAnswer) {
                 open("heartbeat", Map.of(), beat);
             } else if (!events.get(openAt).receives("Heartbeat")) {
-                // Not an answer: a follower that rested speaks up before it looks at the message that woke it.
+                // This is a wake-up rather than a response. The specification orders it before the message that woke
+                // the follower.
                 events.add(openAt++, new TraceEvent("speakUp", nodeId, Map.of(), beat, List.of(beat), view()));
                 return;
             }
@@ -172,7 +175,7 @@ public final class TraceRecorder {
                     open("candidate", Map.of("transfer", reason == RoleReason.TRANSFER ? "TRUE" : "FALSE"), null);
                 case LEADER -> open("leader", Map.of(), null);
                 case FOLLOWER -> {
-                    // The specification does not say whom a follower follows.
+                    // The specification does not model a follower's current leader.
                     if (reason != RoleReason.NEWER_TERM
                             && reason != RoleReason.LEADER_HEARD
                             && reason != RoleReason.LEADER_STOPPED) {

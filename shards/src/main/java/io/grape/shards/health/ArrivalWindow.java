@@ -3,11 +3,13 @@ package io.grape.shards.health;
 import io.grape.platform.HotPath;
 
 /**
- * The last intervals between heartbeats of one node, and how unlikely its present silence is.
+ * Sliding window of one node's heartbeat inter-arrival times, from which its suspicion level is computed.
  *
- * <p>Hayashibara, Defago, Yared and Katayama, "The phi accrual failure detector" (2004): {@code phi = -log10(P(later than
- * now))} with normally distributed intervals. The tail of the normal distribution is taken from a logistic approximation,
- * which is good to 0.0002 (Bowling et al., 2009) where it matters and never reaches zero. Not thread-safe.
+ * <p>See Hayashibara, Defago, Yared and Katayama, "The phi accrual failure detector" (2004): {@code phi =
+ * -log10(P(interval > elapsed))}, assuming normally distributed intervals. The normal tail uses the logistic
+ * approximation of Bowling et al. (2009), which is accurate to 0.0002 and never reaches zero.
+ *
+ * <p>Not thread-safe.
  */
 final class ArrivalWindow {
     private final DetectorConfig config;
@@ -22,7 +24,7 @@ final class ArrivalWindow {
         this.config = config;
         this.intervals = new long[config.window()];
         this.lastNs = nowNs;
-        // Two intervals about the expected one stand in for what has not been seen yet.
+        // Seed the window with two samples around the expected interval.
         add(config.expectedNs() - config.minDeviationNs());
         add(config.expectedNs() + config.minDeviationNs());
     }
@@ -42,7 +44,7 @@ final class ArrivalWindow {
         double exponent = -late * (1.5976 + 0.070566 * late * late);
         if (late > 0) {
             double e = Math.exp(exponent);
-            // Written so that a long silence ends in a large number and not in log10(0).
+            // After a long gap, e underflows to 0. Use the asymptotic form to avoid log10(0).
             return e == 0 ? -exponent / Math.log(10) : -Math.log10(e / (1 + e));
         }
         return -Math.log10(1 - 1 / (1 + Math.exp(exponent)));

@@ -1,15 +1,15 @@
 package io.grape.shards.health;
 
-/** How well the cluster is; of all its shards, the worst counts. */
+/** Overall cluster status, determined by the least healthy shard. */
 public enum ClusterHealth {
-    /** Everything is there; moves may be going on. */
+    /** All shards are fully replicated. Migrations may be in progress. */
     GREEN,
-    /** Everything answers; something lacks a replica. */
+    /** All shards are available, but at least one is under-replicated. */
     YELLOW,
-    /** Something does not answer, or data is damaged. */
+    /** At least one shard is unavailable or corrupt. */
     RED;
 
-    /** Returns the health of a cluster with these shards; one without shards is green. */
+    /** Aggregates shard statuses. Returns {@code GREEN} if there are no shards. */
     public static ClusterHealth of(Iterable<ShardHealth> shards) {
         ClusterHealth worst = GREEN;
         for (ShardHealth shard : shards) {

@@ -4,18 +4,19 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * How a failure detector judges.
+ * Settings of the phi accrual failure detector.
  *
- * @param threshold       phi from which a node is suspected; 8 means one wrong suspicion in 10^8 intervals of a steady sender
- * @param window          heartbeats that the estimate remembers, 2 or more
- * @param expectedNs      interval that is assumed before there are observations, nanoseconds
- * @param minDeviationNs  least standard deviation that is assumed, so that a steady sender is not judged by microseconds
- * @param toleratedPauseNs silence that is always forgiven: a collection or a scheduling delay of the sender
- * @param maxStepNs       longest time between two looks at the clock; more means that this process itself stood still
+ * @param threshold phi at which a node is suspected; 8 corresponds to one false positive per 10^8 intervals
+ * @param window number of heartbeat intervals retained, at least 2
+ * @param expectedNs heartbeat interval assumed before any is observed
+ * @param minDeviationNs lower bound on the standard deviation, so that slight jitter from a regular sender is
+ *     tolerated
+ * @param toleratedPauseNs additional delay allowed for GC or scheduling pauses on the sender
+ * @param maxStepNs maximum expected time between clock readings; any excess counts as a pause of the local process
  */
 public record DetectorConfig(
         double threshold, int window, long expectedNs, long minDeviationNs, long toleratedPauseNs, long maxStepNs) {
-    /** For heartbeats every 100 ms or so: suspicion after about a second of silence. */
+    /** Defaults for 100 ms heartbeats. A node is suspected after about one second without one. */
     public static final DetectorConfig DEFAULT =
             new DetectorConfig(8, 100, 100_000_000L, 50_000_000L, 300_000_000L, 500_000_000L);
 
@@ -24,7 +25,7 @@ public record DetectorConfig(
         if (!(threshold > 0) || window < 2 || !positive) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "a failure detector needs a threshold above 0, a window of at least 2 and positive times");
+                    "invalid failure detector settings: the threshold and durations must be positive, " + "and the window size must be at least 2");
         }
     }
 }

@@ -4,11 +4,12 @@ import io.grape.platform.HotPath;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Suspects nodes that have been silent for longer than their own past makes likely.
+ * Phi accrual failure detector: suspects a node whose heartbeat is overdue relative to its arrival history.
  *
- * <p>A hint for routing and planning, never for safety: a suspected node may be alive and lead. Time that this process
- * itself stood still is not held against anyone. Not thread-safe; its owner calls {@link #tick} at least once every
- * {@link DetectorConfig#maxStepNs()}.
+ * <p>Suspicion is a hint for routing and planning. Safety must not depend on it, since a suspected node may be alive
+ * and still be a leader. Pauses of the local process are excluded from elapsed time.
+ *
+ * <p>Not thread-safe. The owning thread must call {@link #tick} at least once per {@link DetectorConfig#maxStepNs()}.
  */
 public final class FailureDetector {
     private final DetectorConfig config;
@@ -16,31 +17,33 @@ public final class FailureDetector {
     private final Int2ObjectHashMap<ArrivalWindow> windows = new Int2ObjectHashMap<>();
 
     /**
-     * @param config how to judge
-     * @param nowNs  the injected monotonic clock now
+     * Creates a detector that monitors no nodes.
+     *
+     * @param config detector settings
+     * @param nowNs current monotonic time
      */
     public FailureDetector(DetectorConfig config, long nowNs) {
         this.config = config;
         this.clock = new RunningClock(nowNs, config.maxStepNs());
     }
 
-    /** Begins to watch a node, as if it had just been heard. */
+    /** Starts monitoring a node as if a heartbeat had just arrived. */
     public void watch(int nodeId, long nowNs) {
         windows.put(nodeId, new ArrivalWindow(config, clock.advance(nowNs)));
     }
 
-    /** Ends to watch a node. */
+    /** Stops monitoring a node. */
     public void forget(int nodeId) {
         windows.remove(nodeId);
     }
 
-    /** Lets the time pass. */
+    /** Advances the detector's clock. */
     @HotPath
     public void tick(long nowNs) {
         clock.advance(nowNs);
     }
 
-    /** Notes that a node was heard; any message will do. A node that is not watched is ignored. */
+    /** Records a heartbeat. Any message counts as one. Unmonitored nodes are ignored. */
     @HotPath
     public void heard(int nodeId, long nowNs) {
         ArrivalWindow window = windows.get(nodeId);
@@ -50,7 +53,7 @@ public final class FailureDetector {
         }
     }
 
-    /** Returns how unlikely the node's silence is, as a power of ten; 0 for one that is not watched. */
+    /** Returns the node's suspicion level on a log10 scale, or 0 if it is not monitored. */
     @HotPath
     public double phi(int nodeId, long nowNs) {
         ArrivalWindow window = windows.get(nodeId);

@@ -3,11 +3,12 @@ package io.grape.shards.health;
 import io.grape.platform.HotPath;
 
 /**
- * Counts only the time in which this process ran.
+ * A clock that excludes pauses of the local process.
  *
- * <p>A process that stood still (stopped, swapped out, collecting) finds on waking that nobody has sent for seconds. The
- * silence is its own. So each look at the clock advances this one by at most {@code maxStepNs}: a detector that lives by
- * it accuses nobody of this process's own pause. Owned by one thread, which must look often.
+ * <p>After a GC pause, swapping or SIGSTOP, all heartbeats appear overdue. Each reading advances this clock by at
+ * most {@code maxStepNs}, so a local pause does not cause peers to be suspected.
+ *
+ * <p>Not thread-safe. The owning thread must advance it frequently.
  */
 final class RunningClock {
     private final long maxStepNs;
@@ -15,15 +16,17 @@ final class RunningClock {
     private long runningNs;
 
     /**
-     * @param startNs   the injected clock now
-     * @param maxStepNs most that one look may advance
+     * Creates a clock that starts at zero.
+     *
+     * @param startNs current monotonic time
+     * @param maxStepNs maximum advance per reading
      */
     RunningClock(long startNs, long maxStepNs) {
         this.lastNs = startNs;
         this.maxStepNs = maxStepNs;
     }
 
-    /** Looks at the injected clock and returns the time for which this process has run. */
+    /** Advances the clock and returns the accumulated running time in nanoseconds. */
     @HotPath
     long advance(long nowNs) {
         long step = nowNs - lastNs;

@@ -1,26 +1,26 @@
 package io.grape.shards.health;
 
-/** How well a shard is, from best to worst; of several, the worst counts. */
+/** Status of a shard, ordered from best to worst. */
 public enum ShardHealth {
-    /** Every replica is there and up to date. */
+    /** All replicas are present and up to date. */
     OK,
-    /** It has fewer replicas than it should, and a majority. */
+    /** The shard is under-replicated but has a quorum. */
     DEGRADED,
-    /** It is being handed to another group and answers as before. */
+    /** The shard is migrating to another group and serves requests normally. */
     MIGRATING,
-    /** A hand-off is about to commit: writes wait. */
+    /** Writes are blocked for a migration cutover. */
     SEALED,
-    /** No majority: it answers only local reads. */
+    /** The shard has no quorum and serves only local reads. */
     UNAVAILABLE,
-    /** Replicas disagree, or a file is damaged. */
+    /** Replicas have diverged, or a file is corrupt. */
     CORRUPT;
 
-    /** Returns the worse of two. */
+    /** Returns the worse of this status and {@code other}. */
     public ShardHealth worse(ShardHealth other) {
         return compareTo(other) >= 0 ? this : other;
     }
 
-    /** Returns what a shard in this state makes of the cluster. */
+    /** Returns the cluster status that this shard status implies. */
     public ClusterHealth ofCluster() {
         return switch (this) {
             case OK, MIGRATING, SEALED -> ClusterHealth.GREEN;

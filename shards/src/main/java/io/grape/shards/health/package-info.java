@@ -1,8 +1,8 @@
 /**
- * Who seems to be down, and how well shards and the cluster are: hints for routing, planning and people.
+ * Failure detection and health statuses, used for routing, placement and monitoring.
  *
- * <p>Nothing here decides anything that safety depends on; that is the consensus core's part. One thread owns a detector
- * and feeds it heartbeats and the time; the summaries are pure functions.
+ * <p>These are hints only; safety is provided by Raft. A {@link io.grape.shards.health.FailureDetector} is confined
+ * to one thread, which supplies heartbeats and timestamps. Health aggregation is stateless.
  */
 @NullMarked
 package io.grape.shards.health;

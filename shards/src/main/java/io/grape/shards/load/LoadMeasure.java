@@ -1,17 +1,17 @@
 package io.grape.shards.load;
 
-/** What is counted for each shard, all as rates a second. */
+/** The load metrics tracked for each shard. */
 public enum LoadMeasure {
-    /** Reads a second. */
+    /** Reads per second. */
     READS(0),
-    /** Writes a second. */
+    /** Writes per second. */
     WRITES(1),
-    /** Bytes written a second. */
+    /** Bytes written per second. */
     BYTES(2),
-    /** Nanoseconds of CPU time a second. */
+    /** Nanoseconds of CPU time per second. */
     CPU_NS(3);
 
-    /** Number of measures. */
+    /** Number of metrics. */
     static final int COUNT = 4;
 
     private final int row;
@@ -20,7 +20,7 @@ public enum LoadMeasure {
         this.row = row;
     }
 
-    /** Returns the place of the measure in a tracker's arrays. */
+    /** Returns this metric's index in the tracker's arrays. */
     int row() {
         return row;
     }

@@ -4,11 +4,13 @@ import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * What each shard of a group was asked for since the node started, counted on the paths of reads and writes and sampled elsewhere.
+ * Cumulative per-shard operation counts of a group since the node started.
  *
- * <p>A counter behind those of the shards counts for all of them, so that a group that rests can be told with one look.
+ * <p>An extra slot after the per-shard slots holds the total, so a sampler can detect an idle group without scanning
+ * every shard.
  *
- * <p>Threads: one counts writes, one counts reads; any thread looks. Counting allocates nothing and takes a store or two in order.
+ * <p>One thread records reads and one records writes; any thread may sample. Recording uses release stores and does
+ * not allocate.
  */
 public final class ShardCounters {
     private final AtomicLongArray reads;
@@ -17,7 +19,7 @@ public final class ShardCounters {
     private final int all;
     private volatile long searches;
 
-    /** @param shardCount number of shards */
+    /** Creates zeroed counters for {@code shardCount} shards. */
     public ShardCounters(int shardCount) {
         all = shardCount;
         reads = new AtomicLongArray(shardCount + 1);
@@ -25,24 +27,24 @@ public final class ShardCounters {
         bytes = new AtomicLongArray(shardCount);
     }
 
-    /** Counts a point that was read by id. The reading thread. */
+    /** Records a lookup by id. Call from the reader thread. */
     @HotPath
     public void read(int shard) {
         reads.setRelease(shard, reads.getPlain(shard) + 1);
         reads.setRelease(all, reads.getPlain(all) + 1);
     }
 
-    /** Counts searches, each of which reads every shard. The reading thread. */
+    /** Records searches, each of which covers all the group's shards. Call from the reader thread. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void searched(int count) {
         searches += count;
     }
 
     /**
-     * Counts a point that was stored or deleted. The writing thread.
+     * Records an upsert or deletion. Call from the writer thread.
      *
-     * @param length bytes of vector and payload; 0 for a point that was deleted
+     * @param length size of the vector and payload in bytes, or 0 for a deletion
      */
     @HotPath
     public void wrote(int shard, int length) {
@@ -51,22 +53,22 @@ public final class ShardCounters {
         writes.setRelease(all, writes.getPlain(all) + 1);
     }
 
-    /** Returns the points of a shard that were read by id. */
+    /** Returns the number of lookups by id in a shard. */
     public long reads(int shard) {
         return reads.getAcquire(shard);
     }
 
-    /** Returns what was counted in all, reads, searches and writes. Grows with each of them, after its shard's counters did. */
+    /** Returns the sum of all reads, searches and writes. The total is updated after the per-shard counters. */
     public long total() {
         return reads.getAcquire(all) + writes.getAcquire(all) + searches;
     }
 
-    /** Returns the searches of the group. */
+    /** Returns the number of searches in the group. */
     public long searches() {
         return searches;
     }
 
-    /** Returns the points of a shard that were written. */
+    /** Returns the number of points upserted or deleted in a shard. */
     public long writes(int shard) {
         return writes.getAcquire(shard);
     }

@@ -1,36 +1,39 @@
 package io.grape.shards.load;
 
 /**
- * What one shard works and holds, on one node or on all.
+ * Load and size of a shard, on one node or aggregated across nodes.
  *
- * @param shard       number of the shard
- * @param groupId     group that owns it
- * @param now         rates over the last ten seconds or so
- * @param usual       rates over the last five minutes or so: plans are made from these
- * @param rows        live points when they were last counted
- * @param deletedRows of points that were deleted or replaced, and which still take room, when they were last counted
- * @param heldBytes   of vectors and payloads when they were last counted
+ * @param shard shard number
+ * @param groupId owning group
+ * @param now rates averaged over about ten seconds
+ * @param usual rates averaged over about five minutes, used for planning
+ * @param rows live points at the last count
+ * @param deletedRows deleted or overwritten rows awaiting compaction at the last count
+ * @param heldBytes size of vectors and payloads at the last count
  */
 public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long rows, long deletedRows, long heldBytes) {
     private static final double LEAST_PART = 0.1;
     private static final double LEAST = 0.01;
 
-    /** Work a second that nobody plans by: shards of which there are a thousand have some now and then, and it is never the same. */
+    /** Rate changes below these values are too small to affect planning and are not reported. */
     private static final Rates LEAST_WORK = new Rates(1, 1, 4096, 100_000);
 
     /**
-     * Rates a second.
+     * Per-second rates.
      *
-     * @param reads  points read by id, and searches
-     * @param writes points stored and deleted
-     * @param bytes  written
-     * @param cpuNs  nanoseconds of CPU time
+     * @param reads lookups by id and searches
+     * @param writes points upserted or deleted
+     * @param bytes bytes written
+     * @param cpuNs nanoseconds of CPU time
      */
     public record Rates(double reads, double writes, double bytes, double cpuNs) {
-        /** Nothing happens. */
+        /** All rates are zero. */
         public static final Rates NONE = new Rates(0, 0, 0, 0);
 
-        /** Returns both together where a shard's work is done on several nodes: all of them apply what is written once. */
+        /**
+         * Combines the rates of two replicas. Reads and CPU time are summed. Writes use the maximum because every
+         * replica applies the same writes.
+         */
         public Rates plus(Rates other) {
             return new Rates(
                     reads + other.reads,
@@ -40,12 +43,12 @@ public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long row
         }
     }
 
-    /** Returns a shard of which nothing is known. */
+    /** Returns a zero load for a shard with no measurements. */
     public static ShardLoad none(int shard, int groupId) {
         return new ShardLoad(shard, groupId, Rates.NONE, Rates.NONE, 0, 0, 0);
     }
 
-    /** Returns what two nodes did for the shard; each holds a copy of the same rows. */
+    /** Combines reports from two replicas. Sizes use the maximum because replicas store the same rows. */
     public ShardLoad plus(ShardLoad other) {
         return new ShardLoad(
                 shard,
@@ -57,7 +60,10 @@ public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long row
                 Math.max(heldBytes, other.heldBytes));
     }
 
-    /** Returns whether another node would want to hear of the difference: a tenth of any rate that matters, or of what is held. */
+    /**
+     * Returns whether this load should be reported again: the owner changed, or a rate or size changed by more than
+     * 10% plus a noise floor.
+     */
     public boolean isNewsAfter(ShardLoad told) {
         return groupId != told.groupId
                 || differ((double) rows, (double) told.rows)
@@ -82,7 +88,7 @@ public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long row
         return Math.abs(now - told) > LEAST_PART * Math.max(Math.abs(now), Math.abs(told)) + least;
     }
 
-    /** Returns whether nothing is known of the shard. */
+    /** Returns whether all rates and sizes are zero. */
     public boolean isNone() {
         return rows == 0 && deletedRows == 0 && heldBytes == 0 && now.equals(Rates.NONE) && usual.equals(Rates.NONE);
     }

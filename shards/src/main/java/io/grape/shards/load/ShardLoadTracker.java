@@ -7,33 +7,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the work of each shard and keeps it as rates over a short and a long horizon.
+ * Maintains short-term and long-term load rates for each shard.
  *
- * <p>A rate is an exponentially weighted moving average: a sample over {@code dt} seconds moves it by
- * {@code 1 - exp(-dt / horizon)} of the difference, so irregular sampling does not bend it. The short horizon shows what
- * happens; plans are made from the long one, or they would chase every burst.
+ * <p>Each rate is an exponentially weighted moving average. A sample covering {@code dt} seconds has weight {@code 1
+ * - exp(-dt / horizon)}, so irregular sampling does not bias the result. Monitoring uses the short horizon. Planning
+ * uses the long one to avoid reacting to bursts.
  *
- * <p>A shard takes room once it has had work: a tracker of one group of a thousand knows of a thousand shards, and hears of
- * one. Not thread-safe.
+ * <p>Per-shard state is allocated lazily because a group may own only a few of the cluster's shards. Not thread-safe.
  */
 public final class ShardLoadTracker {
-    /** Horizon of what is shown, seconds. */
+    /** Time constant of the short-term average, in seconds. */
     public static final double SHORT_HORIZON_S = 10;
 
-    /** Horizon of what is planned by, seconds. */
+    /** Time constant of the long-term average, in seconds. */
     public static final double LONG_HORIZON_S = 300;
 
     private static final double NS_PER_S = 1e9;
 
     private final @Nullable Work[] shards;
 
-    /** The same without gaps: each of a thousand groups has one shard of a thousand. */
+    /** The non-null elements of {@code shards}, for fast iteration. */
     private final List<Work> working = new ArrayList<>();
 
     private long sampledNs;
     private boolean sampled;
 
-    /** What was counted of one shard since the last sample, and its rates; an element for each measure. */
+    /** One shard's moving averages and its counts since the last sample, indexed by metric. */
     private static final class Work {
         private final long[] counted = new long[LoadMeasure.COUNT];
         private final double[] shortRates = new double[LoadMeasure.COUNT];
@@ -50,18 +49,20 @@ public final class ShardLoadTracker {
     }
 
     /**
+     * Creates a tracker with all rates at zero.
+     *
      * @param shardCount number of shards
-     * @param nowNs      the injected monotonic clock now
+     * @param nowNs current monotonic time
      */
     public ShardLoadTracker(int shardCount, long nowNs) {
         if (shardCount < 1) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "a tracker of " + shardCount + " shards");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "shard count must be at least 1, but was " + shardCount);
         }
         this.shards = new Work[shardCount];
         this.sampledNs = nowNs;
     }
 
-    /** Counts work of a shard. */
+    /** Adds {@code amount} to a shard's count for the current sampling interval. */
     public void add(int shard, LoadMeasure measure, long amount) {
         Work work = shards[shard];
         if (work == null) {
@@ -75,13 +76,13 @@ public final class ShardLoadTracker {
         work.counted[measure.row()] += amount;
     }
 
-    /** Takes what was counted since the last sample into the rates. A sample without time in between does nothing. */
+    /** Folds the counts since the last sample into the averages. Does nothing if no time has elapsed. */
     public void sample(long nowNs) {
         double seconds = (nowNs - sampledNs) / NS_PER_S;
         if (seconds <= 0) {
             return;
         }
-        // The first sample is all that is known: averaging it with the zero of the beginning would say too little.
+        // The first sample initializes the averages, which would otherwise be biased towards zero.
         double shortPart = sampled ? 1 - Math.exp(-seconds / SHORT_HORIZON_S) : 1;
         double longPart = sampled ? 1 - Math.exp(-seconds / LONG_HORIZON_S) : 1;
         for (Work work : working) {
@@ -91,13 +92,13 @@ public final class ShardLoadTracker {
         sampled = true;
     }
 
-    /** Returns a rate of a shard over the last ten seconds or so. */
+    /** Returns a shard's per-second rate averaged over about ten seconds. */
     public double shortRate(int shard, LoadMeasure measure) {
         Work work = shards[shard];
         return work == null ? 0 : work.shortRates[measure.row()];
     }
 
-    /** Returns a rate of a shard over the last five minutes or so. */
+    /** Returns a shard's per-second rate averaged over about five minutes. */
     public double longRate(int shard, LoadMeasure measure) {
         Work work = shards[shard];
         return work == null ? 0 : work.longRates[measure.row()];

@@ -1,7 +1,8 @@
 /**
- * How much each shard works: counters on the paths of reads and writes, and their moving averages for the planner.
+ * Per-shard load measurement for monitoring and rebalancing.
  *
- * <p>Each thread that serves shards owns a tracker; whoever plans takes samples on that same thread and adds them up.
+ * <p>The read and write paths update {@link io.grape.shards.load.ShardCounters}. A
+ * {@link io.grape.shards.load.ShardLoadTracker}, confined to one thread, converts counts into moving averages.
  */
 @NullMarked
 package io.grape.shards.load;

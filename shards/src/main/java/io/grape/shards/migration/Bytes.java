@@ -5,8 +5,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Little-endian fields one after the other: written to a buffer that grows, or read with every length checked. Owned by one
- * thread; for states and manifests, not for hot paths.
+ * Sequential reader and writer of little-endian fields. Writes grow the buffer and reads are bounds-checked. Intended
+ * for serialized state and manifests, not hot paths. Not thread-safe.
  */
 public final class Bytes {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -16,14 +16,14 @@ public final class Bytes {
     private final int end;
     private int at;
 
-    /** Writes from the beginning of a buffer. */
+    /** Creates a writer positioned at the start of {@code out}. */
     public Bytes(ExpandableArrayBuffer out) {
         this.out = out;
         this.in = out;
         this.end = Integer.MAX_VALUE;
     }
 
-    /** Reads a part of a buffer. */
+    /** Creates a reader over a range of {@code in}. */
     public Bytes(DirectBuffer in, int offset, int length) {
         this.out = new ExpandableArrayBuffer(0);
         this.in = in;
@@ -31,71 +31,74 @@ public final class Bytes {
         this.end = offset + length;
     }
 
-    /** Writes a field. */
+    /** Writes a 32-bit integer. */
     public Bytes putInt(int value) {
         out.putInt(at, value, ORDER);
         at += Integer.BYTES;
         return this;
     }
 
-    /** Writes a field. */
+    /** Writes a 64-bit integer. */
     public Bytes putLong(long value) {
         out.putLong(at, value, ORDER);
         at += Long.BYTES;
         return this;
     }
 
-    /** Returns what was written. */
+    /** Returns a copy of the bytes written. */
     public byte[] toArray() {
         byte[] bytes = new byte[at];
         out.getBytes(0, bytes);
         return bytes;
     }
 
-    /** Reads a field. */
+    /** Reads a 32-bit integer. */
     public int getInt() {
         require(Integer.BYTES);
         at += Integer.BYTES;
         return in.getInt(at - Integer.BYTES, ORDER);
     }
 
-    /** Reads a field. */
+    /** Reads a 64-bit integer. */
     public long getLong() {
         require(Long.BYTES);
         at += Long.BYTES;
         return in.getLong(at - Long.BYTES, ORDER);
     }
 
-    /** Reads a number from 0 to below a bound. */
+    /** Reads an integer and checks that it is in {@code [0, bound)}. */
     public int getIntBelow(int bound) {
         int value = getInt();
         if (value < 0 || value >= bound) {
             throw new IllegalArgumentException(
-                    "the field before offset " + at + " is " + value + ", not below " + bound);
+                    "field ending at offset " + at + " is " + value + ", expected a value in [0, " + bound + ")");
         }
         return value;
     }
 
-    /** Reads how many elements follow, each of so many bytes at least. */
+    /**
+     * Reads an element count and checks that the remaining input can hold that many elements of {@code elementBytes}
+     * each.
+     */
     public int getCount(int elementBytes) {
         int count = getInt();
         if (count < 0 || (long) count * elementBytes > end - at) {
-            throw new IllegalArgumentException(count + " elements do not fit into " + (end - at) + " bytes");
+            throw new IllegalArgumentException("element count " + count + " is invalid for the remaining " + (end - at) + " bytes");
         }
         return count;
     }
 
-    /** Reads a version and refuses another one. */
+    /** Reads a format version and checks that it equals {@code version}. */
     public void requireVersion(int version, String what) {
         int found = getInt();
         if (found != version) {
-            throw new IllegalArgumentException(what + " of version " + found + ", this one reads " + version);
+            throw new IllegalArgumentException("unsupported " + what + " format version " + found + ", expected " + version);
         }
     }
 
     private void require(int bytes) {
         if (bytes > end - at) {
-            throw new IllegalArgumentException("ends at offset " + end + ", within a field at " + at);
+            throw new IllegalArgumentException("input is truncated at offset " + end + ", inside the field at offset " + at);
         }
     }
 }

@@ -1,21 +1,21 @@
 package io.grape.shards.migration;
 
 /**
- * What a destination group durably says of a shard, as far as a coordinator needs it.
+ * The destination group's durable state for a shard, as seen by the migration coordinator.
  *
- * @param holding       ownership and staging
- * @param rounds        rounds of copying that ended with their end mark
- * @param lastRoundRows rows and deletions of the last of them
- * @param check         what comparing the copy with the sealed source has given
+ * @param holding ownership and staging state
+ * @param rounds number of copy rounds whose end marker has been applied
+ * @param lastRoundRows rows and deletions in the last completed round
+ * @param check result of comparing the copy with the sealed source
  */
 public record DestinationView(ShardHolding holding, int rounds, long lastRoundRows, Check check) {
-    /** What comparing has given. */
+    /** Result of comparing the staged copy with the sealed source. */
     public enum Check {
-        /** Nothing was compared yet. */
+        /** The copy has not been verified yet. */
         PENDING,
-        /** Index, number and digest are those of the sealed source. */
+        /** The index, row count and digest match the sealed source. */
         EQUAL,
-        /** They are not: this copy must never be served. */
+        /** The copy differs from the source and must never be served. */
         DIFFERENT
     }
 }

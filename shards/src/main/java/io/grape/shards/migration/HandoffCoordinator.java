@@ -3,26 +3,27 @@ package io.grape.shards.migration;
 import io.grape.shards.migration.DestinationView.Check;
 
 /**
- * Says what comes next, from durable records alone.
+ * Derives the next step of a shard migration from durable state.
  *
- * <p>There is no state: whoever leads group 0 asks the three groups what they hold, gives the command that this names, and asks
- * again. So a coordinator may die between any two steps, and two of them do no harm: a command that does not apply any more
- * changes nothing, because every group checks it again ({@link ShardHolding}, {@link MigrationTable}).
+ * <p>The metadata group's leader reads the state of the metadata, source and destination groups, proposes the step
+ * returned here, and repeats. The coordinator is stateless, so it can crash between any two steps. Concurrent
+ * coordinators are also safe: each group revalidates a command when applying it and ignores stale ones (see
+ * {@link ShardHolding} and {@link MigrationTable}).
  *
- * <p>Pure; any thread.
+ * <p>Thread-safe.
  */
 public final class HandoffCoordinator {
     private HandoffCoordinator() {}
 
     /**
-     * Names the next step of a migration.
+     * Returns the next step of a migration.
      *
-     * @param entry       what group 0 has committed of it
-     * @param source      what the source group has applied
-     * @param destination what the destination group has applied
-     * @param limits      when to seal, when to give up
-     * @param giveUp      whether somebody wants it ended: an operator, a deadline, a planner that sees a node fail. Heeded only as
-     *     long as group 0 may still abort
+     * @param entry the migration as committed by the metadata group
+     * @param source applied state of the source group
+     * @param destination applied state of the destination group
+     * @param limits thresholds for sealing and aborting
+     * @param giveUp whether an operator, a timeout or the planner requested an abort; ignored once the migration has
+     *     committed
      */
     public static HandoffStep next(
             MigrationTable.Entry entry,
@@ -46,7 +47,7 @@ public final class HandoffCoordinator {
         ShardHolding from = source.holding();
         ShardHolding to = destination.holding();
         if (to.staging() != id) {
-            // Owning, or with a later migration closed, it would never begin.
+            // The import can never start if the destination owns the shard or has closed this or a later migration.
             boolean hopeless = to.owner() || to.closedThrough() >= id;
             return hopeless ? HandoffStep.ABORT : HandoffStep.IMPORT_BEGIN;
         }
@@ -70,7 +71,7 @@ public final class HandoffCoordinator {
         if (destination.rounds() == 0) {
             return HandoffStep.COPY;
         }
-        // The first round carries the whole shard; only those after it tell how fast it is written to.
+        // The first round copies the whole shard, so only later rounds reflect the write rate.
         boolean small = destination.lastRoundRows() <= limits.sealBelowRows();
         if (small) {
             return HandoffStep.SEAL;
@@ -86,7 +87,7 @@ public final class HandoffCoordinator {
             return HandoffStep.OWN;
         }
         if (destination.check() == Check.PENDING) {
-            // It hands the shard on already: this migration is over, and group 0's replica here is behind.
+            // The destination is already migrating the shard again, so the local metadata replica is stale.
             return HandoffStep.NONE;
         }
         if (destination.check() == Check.DIFFERENT) {

@@ -1,51 +1,54 @@
 package io.grape.shards.migration;
 
 /**
- * The seven guards of the hand-off. Each is necessary: a search of all states finds two owners, lost writes or reads of what was
- * overwritten without any one of them, and none of that with all.
+ * The seven safety conditions of the shard migration protocol. With all of them, the model checker finds no
+ * violation. Without any one, it finds dual ownership, lost writes or stale reads.
  *
- * <p>They are an interface so that the search can take one out; everyone else uses {@link #ALL}.
+ * <p>This is an interface so that tests can disable individual guards. Production code uses {@link #ALL}.
  */
 public interface HandoffGuards {
-    /** Every guard. */
+    /** Enables all guards. */
     HandoffGuards ALL = new HandoffGuards() {};
 
-    /** 1. A sealed source serves again only when group 0 has committed the abort; never because time has passed. */
+    /** Guard 1: a source is unsealed only after the metadata group commits the abort, never on a timeout. */
     default boolean mayUnseal(boolean abortIsCommitted) {
         return abortIsCommitted;
     }
 
-    /** 2. The destination is ready only with exactly the index at which the source was sealed. */
+    /** Guard 2: the destination is ready only when its staged index equals the source's sealed index. */
     default boolean isReady(long stagedIndex, long sealedIndex) {
         return sealedIndex != ShardHolding.NOT_SEALED && stagedIndex == sealedIndex;
     }
 
-    /** 3. The destination owns the shard only once group 0 has committed; readiness is not ownership. */
+    /** Guard 3: the destination takes ownership only after the metadata group commits the migration. */
     default boolean mayOwn(boolean commitIsCommitted) {
         return commitIsCommitted;
     }
 
-    /** 4a. A commit excludes an abort for ever ... */
+    /** Guard 4a: only a ready migration can commit, so an aborted one never does. */
     default boolean mayCommit(MigrationRecord migration) {
         return migration.state() == MigrationRecord.State.READY;
     }
 
-    /** 4b. ... and an abort a commit. */
+    /** Guard 4b: a committed migration cannot be aborted. */
     default boolean mayAbort(MigrationRecord migration) {
         return !migration.isClosed();
     }
 
-    /** 5. Chunks and deltas are applied only where the last one ended. */
+    /** Guard 5: chunks and deltas are applied contiguously. */
     default boolean mayStage(long stagedIndex, long from) {
         return from == stagedIndex;
     }
 
-    /** 6. A message of a migration that the group has closed is from the past. */
+    /** Guard 6: a group ignores messages for migrations that it has closed. */
     default boolean isLive(long migrationId, long closedThrough) {
         return migrationId > closedThrough;
     }
 
-    /** 7. The destination takes writes only once the source answers no reads any more: until then both have the same rows. */
+    /**
+     * Guard 7: the destination accepts writes only after the source stops serving reads. Until then both have
+     * identical rows.
+     */
     default boolean mayOpen(boolean sourceHasLetGo) {
         return sourceHasLetGo;
     }

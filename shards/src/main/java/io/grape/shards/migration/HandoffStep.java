@@ -1,39 +1,42 @@
 package io.grape.shards.migration;
 
-/** The one command that a hand-off waits for. Each may be given again, late, or by two coordinators. */
+/**
+ * The next command that a migration needs. Commands are idempotent, so they can be repeated, delayed or issued by two
+ * coordinators.
+ */
 public enum HandoffStep {
-    /** Step 1, at the destination. */
+    /** Step 1: the destination starts staging the shard. */
     IMPORT_BEGIN,
-    /** Step 2, at the source. */
+    /** Step 2: the source starts exporting the shard. */
     EXPORT_BEGIN,
-    /** Steps 3, 4 and 6: copy what lies between the destination's staged index and the source. */
+    /** Steps 3, 4 and 6: changes after the destination's staged index are copied from the source. */
     COPY,
-    /** Step 5, at the source. */
+    /** Step 5: the source stops accepting writes to the shard. */
     SEAL,
-    /** Step 6, at the destination: compare the copy with what was sealed. */
+    /** Step 6: the destination compares its copy with the sealed source. */
     VERIFY,
-    /** Step 7, at group 0. */
+    /** Step 7: the metadata group records that the copy is complete. */
     READY,
-    /** Step 8, at group 0: the shard changes its owner. */
+    /** Step 8: the metadata group assigns the shard to the destination. */
     COMMIT,
-    /** Step 8, at group 0: the shard stays where it is. */
+    /** Alternative step 8: the metadata group aborts the migration, and the source keeps the shard. */
     ABORT,
-    /** Step 9, at the destination, after a commit: it answers reads, as the source still does. */
+    /** Step 9: after a commit, the destination starts serving reads alongside the source. */
     OWN,
-    /** Step 10, at the source, after the destination owns the shard: it lets go of it. */
+    /** Step 10: the source releases the shard. */
     DROP,
-    /** Step 11, at the destination, after the source has let go: it takes writes. */
+    /** Step 11: the destination starts accepting writes. */
     OPEN,
-    /** After an abort, at the destination: the copy is thrown away. */
+    /** After an abort, the destination discards its copy. */
     CLEAN_DESTINATION,
-    /** After an abort, at the source: it serves the shard again. */
+    /** After an abort, the source resumes normal service. */
     CLEAN_SOURCE,
-    /** Step 12, at the source: the rows go, once no reader needs them. */
+    /** Step 12: the source deletes the shard's rows once no reader needs them. */
     PURGE,
-    /** At group 0: neither group has anything left to do. */
+    /** The metadata group records that both groups have completed their steps. */
     FINISH,
-    /** A person has to look: the destination owns rows that are not those it checked. Nothing is deleted. */
+    /** The destination's rows differ from the copy it verified. An operator must investigate; no data is deleted. */
     ALARM,
-    /** Nothing, for ever. */
+    /** The migration needs no further steps. */
     NONE
 }

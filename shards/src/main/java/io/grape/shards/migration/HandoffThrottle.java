@@ -3,20 +3,25 @@ package io.grape.shards.migration;
 import io.grape.platform.HotPath;
 
 /**
- * How fast a node sends or takes chunks of shards: a token bucket for each direction, whose rate is halved when requests of clients
- * become slow and regained step by step when they are not.
+ * Limits a node's migration traffic with one token bucket per direction. The rate follows AIMD: it is halved while
+ * client requests are slow and increases linearly otherwise.
  *
- * <p>Slow is a p99 above {@value #SLOW_FACTOR} times the baseline, which is the moving average of the p99 while nothing is handed over.
- * Pure: times and measurements come in. The bucket belongs to the thread that sends; {@link #measured} may be another's.
+ * <p>Requests are slow when their p99 latency exceeds {@value #SLOW_FACTOR} times the baseline, a moving average of
+ * the p99 while no migration runs. The caller supplies timestamps and measurements.
+ *
+ * <p>Each bucket is confined to one thread. {@link #measured} may run on a different thread.
  */
 public final class HandoffThrottle {
-    /** Above so many times the baseline, requests are slow. */
+    /** Multiple of the baseline p99 above which requests count as slow. */
     public static final double SLOW_FACTOR = 1.5;
 
-    /** Fewer requests in an interval say nothing. */
+    /** Minimum number of requests for an interval's latency to be significant. */
     public static final long LEAST_REQUESTS = 50;
 
-    /** Intervals with few requests after which clients are gone: those that wait for an election get no answers either. */
+    /**
+     * Consecutive low-traffic intervals after which clients count as absent. One is not enough, because an election
+     * also pauses responses.
+     */
     static final int QUIET_INTERVALS = 5;
 
     private static final double NS_PER_S = 1e9;
@@ -32,17 +37,17 @@ public final class HandoffThrottle {
     private volatile long halvings;
     private volatile int quietIntervals = QUIET_INTERVALS;
 
-    /** How clients of the node fare. */
+    /** State of the node's client traffic. */
     public enum Clients {
-        /** There are too few requests to tell. */
+        /** There are too few requests to measure. */
         NONE,
-        /** They wait no longer than usual, or nobody knows what is usual. */
+        /** Latency is near the baseline, or there is no baseline yet. */
         SERVED,
-        /** They wait longer than usual, or did a moment ago. */
+        /** Latency is elevated, or was recently. */
         WAITING
     }
 
-    /** Tokens of one direction. One thread. */
+    /** Token bucket for one direction. Not thread-safe. */
     private final class Bucket {
         private final double capacity;
         private double tokens;
@@ -59,7 +64,7 @@ public final class HandoffThrottle {
             double filled = tokens + (double) (nowNs - filledNs) / NS_PER_S * bytesPerS;
             filledNs = nowNs;
             tokens = Math.min(capacity, filled);
-            // A chunk that is larger than the bucket goes when the bucket is full, and leaves a debt.
+            // A chunk larger than the capacity is admitted when the bucket is full, leaving a negative balance.
             return tokens >= Math.min((double) bytes, capacity);
         }
 
@@ -72,46 +77,51 @@ public final class HandoffThrottle {
     }
 
     /**
-     * @param mostBytesPerS highest rate of each direction, bytes a second
-     * @param nowNs         the injected clock now
+     * Creates a throttle that starts at the maximum rate.
+     *
+     * @param mostBytesPerS maximum rate in each direction, in bytes per second
+     * @param nowNs current time from the injected clock
      */
     public HandoffThrottle(long mostBytesPerS, long nowNs) {
         if (mostBytesPerS < LOWEST_PART) {
-            throw new IllegalArgumentException("a rate of " + mostBytesPerS + " bytes a second");
+            throw new IllegalArgumentException("migration rate must be at least " + LOWEST_PART + " bytes per second, but was " + mostBytesPerS);
         }
         this.mostBytesPerS = (double) mostBytesPerS;
         this.bytesPerS = this.mostBytesPerS;
-        // A quarter of a second's worth may go at once.
+        // Allow bursts of 250 ms at the maximum rate.
         this.out = new Bucket(this.mostBytesPerS / 4, nowNs);
         this.in = new Bucket(this.mostBytesPerS / 4, nowNs);
     }
 
-    /** Takes tokens for a chunk that leaves this node; false if it has to wait. The sending thread. */
+    /** Acquires tokens for an outbound chunk, or returns false if it must wait. Call from the sending thread. */
     @HotPath
     public boolean takeOut(long bytes, long nowNs) {
         return out.take(bytes, nowNs);
     }
 
-    /** Takes tokens for a chunk that comes to this node; false if it has to wait. The taking thread. */
+    /** Acquires tokens for an inbound chunk, or returns false if it must wait. Call from the receiving thread. */
     @HotPath
     public boolean takeIn(long bytes, long nowNs) {
         return in.take(bytes, nowNs);
     }
 
-    /** Takes tokens of both directions, or none, for a chunk that this node sends to itself; the thread that does either. */
+    /**
+     * Acquires tokens from both buckets or neither, for a chunk copied within this node. The calling thread must own
+     * both buckets.
+     */
     @HotPath
     public boolean takeBoth(long bytes, long nowNs) {
         return out.has(bytes, nowNs) && in.take(bytes, nowNs) && out.take(bytes, nowNs);
     }
 
     /**
-     * Takes in what requests of clients took in the last interval.
+     * Adjusts the rate or the baseline from the last interval's client latency.
      *
-     * @param p99Ns        nanoseconds
-     * @param requests     that it is of; few of them say nothing
-     * @param isHandingOver whether any shard is on its way
+     * @param p99Ns p99 latency in nanoseconds
+     * @param requests number of requests in the interval
+     * @param isHandingOver whether any migration is in progress
      */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void measured(long p99Ns, long requests, boolean isHandingOver) {
         quietIntervals = requests >= LEAST_REQUESTS ? 0 : Math.min(quietIntervals + 1, QUIET_INTERVALS);
         if (!isHandingOver) {
@@ -130,7 +140,7 @@ public final class HandoffThrottle {
         }
     }
 
-    /** Returns how clients fared lately. Any thread. */
+    /** Returns the recent state of client traffic. Thread-safe. */
     public Clients clients() {
         if (part() < 1) {
             return Clients.WAITING;
@@ -138,22 +148,22 @@ public final class HandoffThrottle {
         return quietIntervals < QUIET_INTERVALS ? Clients.SERVED : Clients.NONE;
     }
 
-    /** Returns the rate now, bytes a second. Any thread. */
+    /** Returns the current rate in bytes per second. Thread-safe. */
     public double bytesPerS() {
         return bytesPerS;
     }
 
-    /** Returns the part of the highest rate that the rate is now, above 0 and at most 1. Any thread. */
+    /** Returns the current rate as a fraction of the maximum, in (0, 1]. Thread-safe. */
     public double part() {
         return bytesPerS / mostBytesPerS;
     }
 
-    /** Returns the p99 that requests are compared with, nanoseconds; 0 while there is none. Any thread. */
+    /** Returns the baseline p99 in nanoseconds, or 0 if none has been measured. Thread-safe. */
     public double baselineNs() {
         return baselineNs;
     }
 
-    /** Returns how often the rate was halved. Any thread. */
+    /** Returns the number of times the rate was halved. Thread-safe. */
     public long halvings() {
         return halvings;
     }

@@ -1,47 +1,47 @@
 package io.grape.shards.migration;
 
 /**
- * What group 0 knows of one migration. The commit is the linearization point of the hand-off.
+ * The metadata group's record of a shard migration. The commit is the migration's linearization point.
  *
- * @param migrationId 1, 2, 3 ... for each shard; one is live at a time
- * @param source      group that hands the shard over
- * @param destination group that takes it
- * @param state       how far it is
+ * @param migrationId per-shard sequence number starting at 1; a shard has at most one active migration
+ * @param source group that the shard moves from
+ * @param destination group that the shard moves to
+ * @param state current phase
  */
 public record MigrationRecord(long migrationId, int source, int destination, State state) {
-    /** How far a migration is. */
+    /** Phase of a migration. */
     public enum State {
-        /** Begun; data is being copied. */
+        /** Data is being copied. */
         STARTED,
         /** The destination holds everything up to the sealed index. */
         READY,
-        /** The destination owns the shard, for ever. */
+        /** Terminal state: the destination owns the shard. */
         COMMITTED,
-        /** The source keeps the shard, for ever. */
+        /** Terminal state: the source keeps the shard. */
         ABORTED
     }
 
-    /** A new migration. */
+    /** Creates a record in the {@code STARTED} state. */
     public static MigrationRecord start(long migrationId, int source, int destination) {
         return new MigrationRecord(migrationId, source, destination, State.STARTED);
     }
 
-    /** The destination says that it is ready. Anything but a migration that has just started stays as it is. */
+    /** Transitions from {@code STARTED} to {@code READY}. Returns this record in any other state. */
     public MigrationRecord ready() {
         return state == State.STARTED ? with(State.READY) : this;
     }
 
-    /** Commits if the guards let it; otherwise it stays as it is. */
+    /** Returns the committed record, or this record if the guards reject the commit. */
     public MigrationRecord commit(HandoffGuards guards) {
         return guards.mayCommit(this) ? with(State.COMMITTED) : this;
     }
 
-    /** Aborts if the guards let it; otherwise it stays as it is. */
+    /** Returns the aborted record, or this record if the guards reject the abort. */
     public MigrationRecord abort(HandoffGuards guards) {
         return guards.mayAbort(this) ? with(State.ABORTED) : this;
     }
 
-    /** Returns whether nothing will change it any more. */
+    /** Returns whether the migration has reached a terminal state. */
     public boolean isClosed() {
         return state == State.COMMITTED || state == State.ABORTED;
     }

@@ -10,18 +10,18 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group 0's migrations: the last one of each shard that has ever moved. Part of group 0's replicated state; it is changed by
- * committed commands alone, and a command that does not apply changes nothing.
+ * The latest migration of each shard, stored in the metadata group's replicated state. Only committed commands modify
+ * the table, and a command whose preconditions do not hold is ignored.
  *
  * <pre>
  * Migrations v1, little-endian
  * offset  size  field    meaning
  *      0     4  version  1
- *      4     4  count    entries, by ascending shard
+ *      4     4  count    number of entries, which follow in ascending shard order
  *      +    32  entry    int shard, int source, int destination, int state (0 to 3), long migrationId, int finished, int 0
  * </pre>
  *
- * <p>Thread: the apply agent's.
+ * <p>Confined to the apply thread.
  */
 public final class MigrationTable {
     private static final int VERSION = 1;
@@ -32,20 +32,20 @@ public final class MigrationTable {
     private final HandoffGuards guards;
 
     /**
-     * One migration as group 0 knows it.
+     * A shard's latest migration.
      *
-     * @param shard      that moves
-     * @param migration  from where to where, and how far it is
-     * @param isFinished whether both groups have nothing left to do for it
+     * @param shard the migrating shard
+     * @param migration source, destination and phase
+     * @param isFinished whether both groups have completed all their steps
      */
     public record Entry(int shard, MigrationRecord migration, boolean isFinished) {}
 
-    /** No shard has moved yet. */
+    /** Creates an empty table. */
     public MigrationTable() {
         this(HandoffGuards.ALL);
     }
 
-    /** For tests that take a guard out; everyone else has all of them. */
+    /** Creates an empty table with custom guards, for tests. */
     public MigrationTable(HandoffGuards guards) {
         this.guards = guards;
     }
@@ -55,12 +55,12 @@ public final class MigrationTable {
         return entries.get(shard);
     }
 
-    /** Returns the last migration of every shard that has ever moved, by ascending shard. */
+    /** Returns the latest migration of each shard that has one, in ascending shard order. */
     public List<Entry> all() {
         return List.copyOf(entries.values());
     }
 
-    /** Returns the migrations that are not finished, by ascending shard. */
+    /** Returns the unfinished migrations in ascending shard order. */
     public List<Entry> live() {
         return entries.values().stream().filter(entry -> !entry.isFinished()).toList();
     }
@@ -72,11 +72,11 @@ public final class MigrationTable {
     }
 
     /**
-     * Step 0. One live migration a shard: the one before must be finished, not only closed, so that neither group holds
-     * anything of it any more.
+     * Step 0: starts a migration. The shard's previous migration must be finished, not just closed, so that neither
+     * group retains state from it.
      *
-     * @param migrationId {@link #nextId} as the proposer saw it
-     * @return false if it does not apply
+     * @param migrationId value of {@link #nextId} when the command was proposed
+     * @return false if the command was ignored
      */
     public boolean start(ShardTable table, int shard, int source, int destination, long migrationId) {
         Entry last = entries.get(shard);
@@ -93,16 +93,16 @@ public final class MigrationTable {
         return applies;
     }
 
-    /** Step 7. */
+    /** Step 7: marks the migration ready. Returns false if the command was ignored. */
     public boolean ready(int shard, long migrationId) {
         Entry entry = find(shard, migrationId);
         return entry != null && replace(entry, entry.migration().ready());
     }
 
     /**
-     * Step 8, the linearization point: the shard is the destination's and its epoch one higher.
+     * Step 8: assigns the shard to the destination and increments its epoch. This is the linearization point.
      *
-     * @return the table after it; the same one if the commit does not apply
+     * @return the updated table, or {@code table} if the command was ignored
      */
     public ShardTable commit(ShardTable table, int shard, long migrationId) {
         Entry entry = find(shard, migrationId);
@@ -112,13 +112,13 @@ public final class MigrationTable {
         return table.withOwner(shard, entry.migration().destination());
     }
 
-    /** Step 8, the other way. */
+    /** Alternative step 8: aborts the migration. Returns false if the command was ignored. */
     public boolean abort(int shard, long migrationId) {
         Entry entry = find(shard, migrationId);
         return entry != null && replace(entry, entry.migration().abort(guards));
     }
 
-    /** Both groups have closed the migration, and the one that has lost the shard has deleted it. */
+    /** Records that both groups have closed the migration and the non-owner has deleted its copy. */
     public boolean finish(int shard, long migrationId) {
         Entry entry = find(shard, migrationId);
         if (entry == null || !entry.migration().isClosed() || entry.isFinished()) {
@@ -141,7 +141,7 @@ public final class MigrationTable {
         return true;
     }
 
-    /** Returns a hash of what {@link #encode} would write, the same in every process. */
+    /** Returns a hash of the state that {@link #encode} writes. The value is stable across processes. */
     public int hash() {
         long hash = 0;
         for (Entry entry : entries.values()) {
@@ -153,7 +153,7 @@ public final class MigrationTable {
         return Long.hashCode(hash);
     }
 
-    /** Returns the migrations as bytes; equal tables give equal bytes. */
+    /** Serializes the table deterministically. */
     public byte[] encode() {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(8 + entries.size() * ENTRY_BYTES);
         Bytes bytes = new Bytes(out).putInt(VERSION).putInt(entries.size());
@@ -171,9 +171,9 @@ public final class MigrationTable {
     }
 
     /**
-     * Takes what {@link #encode} wrote in place of what there is.
+     * Replaces the contents with state written by {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is of another version or shape
+     * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public void decode(DirectBuffer state, int offset, int length) {
         Bytes bytes = new Bytes(state, offset, length);

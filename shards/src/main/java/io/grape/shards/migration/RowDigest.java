@@ -5,11 +5,13 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Adds rows to a digest that does not depend on their order, and takes them out again.
+ * Incrementally computes an order-independent digest as rows are added and removed.
  *
- * <p>Each half of a row's hash is a chain of SplitMix64 finalisers (Steele, Lea and Flood, 2014) over its 8-byte words, with
- * another start and another constant for each half; lengths are part of the chain. It guards against loss and damage, not
- * against somebody who forges rows. Owned by one thread; allocates nothing until {@link #digest}.
+ * <p>Each half of a row's hash chains the SplitMix64 finalizer (Steele, Lea and Flood, 2014) over the row's 8-byte
+ * words and field lengths, with its own seed and constant. The hash detects loss and corruption but is not
+ * cryptographic.
+ *
+ * <p>Not thread-safe. Only {@link #digest} allocates.
  */
 public final class RowDigest {
     private static final long HIGH_START = 0x6A09_E667_F3BC_C908L;
@@ -35,7 +37,7 @@ public final class RowDigest {
         return this;
     }
 
-    /** Takes bytes of the row that was begun: its vector, then its payload. */
+    /** Hashes one field of the current row. Pass the vector first, then the payload. */
     @HotPath
     public RowDigest bytes(DirectBuffer buffer, int offset, int length) {
         int at = offset;
@@ -52,7 +54,7 @@ public final class RowDigest {
         return this;
     }
 
-    /** Adds the row that was begun. */
+    /** Adds the current row to the digest. */
     @HotPath
     public void add() {
         rows++;
@@ -60,7 +62,7 @@ public final class RowDigest {
         low += rowLow;
     }
 
-    /** Returns what the rows come to. */
+    /** Returns the digest of the accumulated rows. */
     public ContentDigest digest() {
         return new ContentDigest(rows, high, low);
     }

@@ -1,18 +1,19 @@
 package io.grape.shards.migration;
 
 /**
- * What one group durably knows of one shard: whether it owns it, and what it does for which migration.
+ * A group's durable ownership and migration state for one shard.
  *
- * <p>Immutable. Each method is one command of the group's log and returns the holding after it, the same one when the
- * command does not apply: a repetition, a stale message, or one that a guard turns away.
+ * <p>Immutable. Each transition method corresponds to a command in the group's log and returns the resulting state.
+ * It returns this instance if the command is a duplicate, is stale or is rejected by a guard.
  *
- * @param owner         whether the group owns the shard, and so answers reads of it
- * @param exporting     migration that the shard is being copied for, or 0
- * @param sealedFor     migration that writes wait for, or 0: at the source from the seal on, at the destination until it is opened
- * @param sealedIndex   last index of the shard's data when the source was sealed, or {@link #NOT_SEALED}
- * @param staging       migration whose copy is being taken in, hidden from every reader, or 0
- * @param stagedIndex   index up to which the copy is complete
- * @param closedThrough last migration that this group has seen the end of
+ * @param owner whether the group owns the shard and therefore serves reads
+ * @param exporting id of the outgoing migration, or 0
+ * @param sealedFor id of the migration that blocks writes, or 0; set on the source once sealed and on the destination
+ *     until opened
+ * @param sealedIndex last index of the shard's data when the source was sealed, or {@link #NOT_SEALED}
+ * @param staging id of the incoming migration, or 0; staged rows are invisible to readers
+ * @param stagedIndex index up to which the staged copy is complete
+ * @param closedThrough highest migration id that this group has closed
  */
 public record ShardHolding(
         boolean owner,
@@ -25,65 +26,67 @@ public record ShardHolding(
     /** No sealed index is known. */
     public static final long NOT_SEALED = -1;
 
-    /** A group that owns the shard from the beginning. */
+    /** Returns the initial state of the group that owns the shard. */
     public static ShardHolding owned() {
         return new ShardHolding(true, 0, 0, NOT_SEALED, 0, 0, 0);
     }
 
-    /** A group that has nothing to do with the shard. */
+    /** Returns the initial state of a group that does not own the shard. */
     public static ShardHolding none() {
         return new ShardHolding(false, 0, 0, NOT_SEALED, 0, 0, 0);
     }
 
-    /** Whether writes are accepted: checked when they arrive and again when they are applied. */
+    /** Returns whether writes are accepted. Checked when a write arrives and again when it is applied. */
     public boolean acceptsWrites() {
         return owner && sealedFor == 0;
     }
 
-    /** Step 1, destination: begins to take a copy in. */
+    /** Step 1: the destination starts staging a copy. */
     public ShardHolding importBegin(long migrationId, HandoffGuards guards) {
         boolean applies = !owner && staging == 0 && guards.isLive(migrationId, closedThrough);
         return applies ? new ShardHolding(false, 0, 0, NOT_SEALED, migrationId, 0, closedThrough) : this;
     }
 
-    /** Step 2, source: pins a snapshot and keeps the operations after it. */
+    /** Step 2: the source pins a snapshot and retains subsequent operations. */
     public ShardHolding exportBegin(long migrationId, HandoffGuards guards) {
         boolean applies = acceptsWrites() && exporting == 0 && guards.isLive(migrationId, closedThrough);
         return applies ? new ShardHolding(true, migrationId, 0, NOT_SEALED, 0, 0, closedThrough) : this;
     }
 
-    /** Steps 3, 4 and 6, destination: takes in the operations after {@code from} up to {@code to}. */
+    /** Steps 3, 4 and 6: the destination stages the operations in {@code (from, to]}. */
     public ShardHolding stage(long migrationId, long from, long to, HandoffGuards guards) {
         boolean applies = staging == migrationId && to > stagedIndex && guards.mayStage(stagedIndex, from);
         return applies ? new ShardHolding(owner, 0, 0, NOT_SEALED, migrationId, to, closedThrough) : this;
     }
 
-    /** Step 5, source: from here on writes wait. */
+    /** Step 5: the source blocks further writes. */
     public ShardHolding seal(long migrationId, long lastIndex) {
         boolean applies = owner && exporting == migrationId && sealedFor == 0;
         return applies ? new ShardHolding(true, exporting, migrationId, lastIndex, 0, 0, closedThrough) : this;
     }
 
-    /** Step 6, destination: whether the copy is complete. An empty answer never means that it is. */
+    /**
+     * Step 6: returns whether the destination's copy is complete. An empty copy response does not imply completeness.
+     */
     public boolean isReady(long migrationId, long sealedIndexOfSource, HandoffGuards guards) {
         return staging == migrationId && guards.isReady(stagedIndex, sealedIndexOfSource);
     }
 
-    /** Step 9, destination: owns what it has staged and answers reads of it; writes still wait. */
+    /** Step 9: the destination takes ownership of the staged rows and serves reads. Writes remain blocked. */
     public ShardHolding own(long migrationId, boolean commitIsCommitted, HandoffGuards guards) {
         boolean applies =
                 staging == migrationId && guards.mayOwn(commitIsCommitted) && guards.isLive(migrationId, closedThrough);
         return applies ? closed(true, migrationId).sealedFor(migrationId) : this;
     }
 
-    /** Step 10, source, after a commit: the shard is the destination's. */
+    /** Step 10: the source releases the shard after the commit. */
     public ShardHolding drop(long migrationId, HandoffGuards guards) {
         boolean applies =
                 exporting == migrationId && sealedFor == migrationId && guards.isLive(migrationId, closedThrough);
         return applies ? closed(false, migrationId) : this;
     }
 
-    /** Step 11, destination: takes writes. */
+    /** Step 11: the destination starts accepting writes. */
     public ShardHolding open(long migrationId, boolean sourceHasLetGo, HandoffGuards guards) {
         boolean applies = isToBeOpened() && sealedFor == migrationId && guards.mayOpen(sourceHasLetGo);
         return applies ? closed(true, migrationId) : this;
@@ -93,12 +96,12 @@ public record ShardHolding(
         return owner && exporting == 0 && sealedFor != 0;
     }
 
-    /** After an abort, or before one where no guard asks: a source serves again. */
+    /** Resumes writes on the source. The default guards allow this only after a committed abort. */
     public ShardHolding unseal(long migrationId, boolean abortIsCommitted, HandoffGuards guards) {
         return exporting == migrationId && guards.mayUnseal(abortIsCommitted) ? closed(true, migrationId) : this;
     }
 
-    /** After an abort: whatever part this group has in the migration ends. An owner stays one. */
+    /** Closes an aborted migration on either group. Ownership is unchanged. */
     public ShardHolding abort(long migrationId, HandoffGuards guards) {
         if (exporting == migrationId || staging == migrationId) {
             return unsealOrClean(migrationId, guards);

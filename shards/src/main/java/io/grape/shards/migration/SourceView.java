@@ -1,11 +1,11 @@
 package io.grape.shards.migration;
 
 /**
- * What a source group durably says of a shard, as far as a coordinator needs it.
+ * The source group's durable state for a shard, as seen by the migration coordinator.
  *
- * @param holding      ownership, export and seal
- * @param isOverfull   more changed during the export than is remembered: this export cannot be completed
- * @param sealed       what the shard's rows came to when it was sealed; meaningful while it is sealed
- * @param awaitsPurge  the shard was handed over and its rows are still there
+ * @param holding ownership, export and seal state
+ * @param isOverfull whether the change set exceeded its limit, in which case the export cannot complete
+ * @param sealed digest of the shard's rows at the seal; valid only while sealed
+ * @param awaitsPurge whether the shard has been released but its rows are not yet deleted
  */
 public record SourceView(ShardHolding holding, boolean isOverfull, ContentDigest sealed, boolean awaitsPurge) {}

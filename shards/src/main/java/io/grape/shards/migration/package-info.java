@@ -1,15 +1,17 @@
 /**
- * Handing a shard from one group to another while it is in use: the states and transitions, without the data.
+ * State machines for migrating a shard between Raft groups while it serves traffic.
  *
  * <pre>
- *   group 0        Start ............................ Ready -> Commit | Abort          (MigrationRecord, the only arbiter)
- *   source A       owner -> exporting -> sealed ................ -> dropped | owner again   (ShardHolding)
- *   destination B  staging, last = 1, 2, 3 ... = sealed index ... -> owner | cleaned         (ShardHolding)
+ *   metadata group  started ................... ready -> committed | aborted  (MigrationRecord)
+ *   source          owner -> exporting -> sealed ...... -> dropped | owner    (ShardOwnershipState)
+ *   destination     staging, up to the sealed index ..... -> owner | cleaned  (ShardOwnershipState)
  * </pre>
  *
- * <p>Values and pure functions: each group applies a transition as a command of its own replicated log, so what is drawn
- * here is durable before it is answered, and any coordinator can go on from what the three groups say. No network, no clock,
- * no data. Seven guards keep it safe; {@link io.grape.shards.migration.HandoffGuards} names them.
+ * <p>The metadata group alone decides the outcome. Each transition is a command in the log of the group concerned, so
+ * it is durable before it is acknowledged, and any coordinator can resume from the state of the three groups. This
+ * package does not access the network, the clock or stored rows.
+ *
+ * <p>{@link io.grape.shards.handoff.HandoffGuards} defines the safety conditions.
  */
 @NullMarked
 package io.grape.shards.migration;

@@ -5,12 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Brings every node to its quota with as few moves as that takes.
+ * Brings each node's replica count to its quota with as few moves as possible.
  *
- * <p>The least that must move is what stood on nodes that are gone and what nodes hold above their quotas, one move each.
- * Vacant slots are filled first, then surplus is handed to nodes below their quotas, where possible to a node that the
- * ring prefers. Only when no single move is legal is a chain looked for (a shortest path over nodes), which costs a move
- * more for each link.
+ * <p>The lower bound is one move for each replica on a removed node or in excess of a quota. The balancer fills
+ * vacant slots first, then moves surplus replicas to nodes below quota, following the ring's preference where
+ * possible. If no direct move is valid, it finds a shortest augmenting path, where each edge can cost an additional
+ * move.
  */
 final class CountBalancer {
     private final Topology topology;
@@ -34,7 +34,7 @@ final class CountBalancer {
         }
         for (int node = 0; node < topology.size(); node++) {
             while (working.held(node) > quotas[node] && chain(new int[] {node}) != WorkingPlacement.NONE) {
-                // Each chain takes one unit from the node.
+                // Each augmenting path removes one replica from the node.
             }
         }
     }
@@ -60,7 +60,7 @@ final class CountBalancer {
         }
     }
 
-    /** Fills one vacant slot with the first node of the ring's order that fits and is below its quota. */
+    /** Fills one vacant slot with the first eligible node in ring order that is below its quota. */
     private boolean fillFromRing(int unit) {
         for (int nodeId : topology.ring().preference(unit, topology.size())) {
             int node = topology.numberOf(nodeId);
@@ -72,7 +72,9 @@ final class CountBalancer {
         return false;
     }
 
-    /** Fills one vacant slot with a node at its quota, and makes room there by a chain of moves. */
+    /**
+     * Fills one vacant slot with a node already at its quota, after freeing capacity there along an augmenting path.
+     */
     private void fillByChain(int unit) {
         int[] fitting = new int[topology.size()];
         int count = 0;
@@ -82,11 +84,11 @@ final class CountBalancer {
             }
         }
         if (count == 0) {
-            throw new IllegalStateException("no node fits unit " + unit);
+            throw new IllegalStateException("no eligible node for a replica of unit " + unit);
         }
         int source = chain(Arrays.copyOf(fitting, count));
         boolean fits = source != WorkingPlacement.NONE && working.fits(unit, WorkingPlacement.NONE, source);
-        // Better one unit above a quota than one replica too few.
+        // If that failed, exceed a quota rather than leave the unit under-replicated.
         working.set(unit, working.slotOf(unit, WorkingPlacement.NONE), fits ? source : lowest(unit, fitting, count));
     }
 
@@ -101,7 +103,7 @@ final class CountBalancer {
         return lowest;
     }
 
-    /** Hands units of a node above its quota to nodes below theirs, by single moves. */
+    /** Moves a node's surplus replicas directly to nodes below their quotas. */
     private void handOver(int from, boolean onlyAsTheRingPrefers) {
         if (working.held(from) <= quotas[from]) {
             return;
@@ -150,12 +152,12 @@ final class CountBalancer {
     }
 
     /**
-     * Makes room on one of the sources by moving along a cheapest path to a node below its quota.
+     * Frees capacity on one of the source nodes by shifting replicas along the cheapest path to a node below its
+     * quota.
      *
-     * <p>A link costs nothing when its unit moves in this plan anyway, and one move otherwise: Dijkstra's algorithm with
-     * the lengths 0 and 1, for which a double-ended queue is enough.
+     * <p>Uses 0-1 BFS: an edge costs 0 if the plan already moves that replica, and 1 otherwise.
      *
-     * @return the source that now holds one unit less, or {@link WorkingPlacement#NONE} when there is no path
+     * @return the source node that lost a replica, or {@link WorkingPlacement#NONE} if there is no path
      */
     private int chain(int[] sources) {
         int[] unitTo = new int[topology.size()];
@@ -201,7 +203,7 @@ final class CountBalancer {
         }
     }
 
-    /** Moves along a path from its end; a link that an earlier one has made illegal ends the walk. */
+    /** Applies a path's moves in reverse order, stopping if one move has invalidated the next. */
     private int follow(int end, int[] unitTo, int[] cameFrom) {
         int to = end;
         while (cameFrom[to] != WorkingPlacement.NONE) {

@@ -3,11 +3,11 @@ package io.grape.shards.planner;
 import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 
-/** How far nodes are from their shares; 0.1 is 10 % of the share. */
+/** Measures how far nodes deviate from their weighted shares. A result of 0.1 means 10% of the share. */
 final class Deviation {
     private Deviation() {}
 
-    /** Returns the largest distance of a node's number of replicas from its share. */
+    /** Returns the maximum relative deviation in replica count over all nodes. */
     static double ofReplicas(Topology topology, Placement placement) {
         int[] held = new int[topology.size()];
         for (int unit = 0; unit < placement.units(); unit++) {
@@ -21,7 +21,7 @@ final class Deviation {
         return largest(held, topology.shares(placement.units(), placement.replicationFactor()));
     }
 
-    /** Returns the largest distance of a node's number of led units from its share. */
+    /** Returns the maximum relative deviation in leader count over all nodes. */
     static double ofLeaders(Topology topology, Placement placement) {
         int[] led = new int[topology.size()];
         for (int unit = 0; unit < placement.units(); unit++) {

@@ -1,10 +1,10 @@
 package io.grape.shards.planner;
 
 /**
- * Leadership of a unit passes between two nodes; it moves no data.
+ * A planned leadership transfer, which moves no data.
  *
  * @param unit shard or group
- * @param from node id
- * @param to   node id
+ * @param from node id of the current leader
+ * @param to node id of the new leader
  */
 public record LeaderTransfer(int unit, int from, int to) {}

@@ -7,21 +7,21 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * Brings hot nodes down to their share of the work by exchanging a unit of theirs with a colder one of another node.
+ * Balances load by swapping busy units on overloaded nodes with less busy units on other nodes.
  *
- * <p>Exchanges keep the counts that the quotas gave. Each one is between the hottest node and another, and is the legal
- * pair that lowers the hotter of the two the most; the search ends when the deviation is small enough or when no exchange
- * with any node lowers the hottest one. That is a local optimum, not the best of all.
+ * <p>Swaps preserve replica counts. Each step pairs the most loaded node with another and picks the valid swap that
+ * best equalizes the two. The search is greedy: it stops at the target deviation, or at a local optimum where no swap
+ * relieves the most loaded node.
  */
 final class LoadBalancer {
-    /** An exchange has to be worth its two moves: at least this part of the share of the node that it relieves. */
+    /** Minimum load reduction that justifies a swap's two moves, as a fraction of the overloaded node's share. */
     private static final double LEAST_GAIN = 0.001;
 
     private final WorkingPlacement working;
     private final double[] loads;
     private final double[] shares;
     private final double[] nodeLoads;
-    /** All units, the coldest first. */
+    /** All units in ascending order of load. */
     private final int[] byLoad;
 
     LoadBalancer(Topology topology, WorkingPlacement working, double[] loads) {
@@ -47,7 +47,7 @@ final class LoadBalancer {
                 .toArray();
     }
 
-    /** Returns how far the hottest node is above its share; 0.1 is 10 %. */
+    /** Returns the fraction by which the most loaded node exceeds its share. */
     double deviation() {
         double hottest =
                 IntStream.range(0, shares.length).mapToDouble(this::ratio).max().orElse(0);
@@ -55,9 +55,9 @@ final class LoadBalancer {
     }
 
     /**
-     * Exchanges until the deviation is below {@code enough}, nothing helps, or so many units have moved.
+     * Swaps units until the target deviation, a local optimum or the swap limit is reached.
      *
-     * @return number of exchanges
+     * @return number of swaps performed
      */
     int balance(double enough, int maxExchanges) {
         int exchanges = 0;
@@ -83,9 +83,9 @@ final class LoadBalancer {
         return false;
     }
 
-    /** Makes the best legal exchange between two nodes; false when none is worth it. */
+    /** Performs the best valid swap between two nodes. Returns false if none achieves the minimum gain. */
     private boolean exchange(int hot, int[] hotUnits, int cold) {
-        // What has to pass from hot to cold to make their ratios equal.
+        // The load transfer that would equalize the two nodes' load ratios.
         double wanted = (nodeLoads[hot] * shares[cold] - nodeLoads[cold] * shares[hot]) / (shares[hot] + shares[cold]);
         int[] coldUnits = working.unitsOf(cold, byLoad);
         double bestMiss = wanted - LEAST_GAIN * shares[hot];
@@ -94,7 +94,7 @@ final class LoadBalancer {
         for (int unit : hotUnits) {
             int near = lowerBound(coldUnits, loads[unit] - wanted);
             for (int direction = -1; direction <= 1; direction += 2) {
-                // Outwards from the ideal partner, until one is legal or none can be better than the best so far.
+                // Scan outwards from the ideal partner until a swap is valid or none can beat the best so far.
                 int at = direction < 0 ? near - 1 : near;
                 while (at >= 0 && at < coldUnits.length && miss(unit, coldUnits[at], wanted) < bestMiss) {
                     if (canExchange(unit, hot, coldUnits[at], cold)) {

@@ -5,17 +5,17 @@ import io.grape.shards.table.Topology;
 import java.util.Arrays;
 
 /**
- * How far above its share the hottest node stays in any placement: a lower bound, by counting.
+ * Computes a lower bound on the load deviation of any placement.
  *
- * <p>The k heaviest units have {@code k x RF} replicas. Once there are more of these than {@code c} for each node, some node
- * holds {@code c + 1} of them and works at least {@code c + 1} times the k-th load. The largest such figure, against the
- * share of the heaviest node by weight, bounds the deviation from below. Where the bound is above the goal, moving data
- * cannot reach it: the load of one unit is the matter, and read replicas or a split are the answer.
+ * <p>The k busiest units have {@code k * RF} replicas. If that exceeds {@code c} per node, by the pigeonhole
+ * principle some node holds {@code c + 1} of them and carries at least {@code c + 1} times the k-th largest load. The
+ * bound is the largest such load relative to the largest node share. If it exceeds the target, moving data cannot
+ * help, and the hot units need read replicas or a split.
  */
 final class LoadBound {
     private LoadBound() {}
 
-    /** Returns the bound as a deviation; 0.1 is 10 % above the share, 0 says nothing. */
+    /** Returns the bound as a fraction above the share, or 0 if there is no useful bound. */
     static double of(Topology topology, int replicationFactor, double[] loads) {
         double[] descending = loads.clone();
         Arrays.sort(descending);
@@ -34,7 +34,7 @@ final class LoadBound {
         }
         double most = 0;
         for (int onOneNode = 1; ; onOneNode++) {
-            // The fewest heavy units of which some node must hold so many.
+            // Smallest k for which some node must hold this many of the k busiest units.
             int k = (onOneNode - 1) * topology.size() / replicas + 1;
             if (k > descending.length) {
                 return Math.max(0, most / largestShare - 1);

@@ -1,13 +1,13 @@
 package io.grape.shards.planner;
 
-/** Why a replica moves, in the order in which moves are made. */
+/** Reasons for moving a replica, in descending priority. */
 public enum MoveReason {
-    /** The node that held it is gone or drained, or the unit has fewer replicas than it should. */
+    /** The replica's node was removed or is draining, or the unit is under-replicated. */
     REPAIR,
-    /** Its zone holds more replicas of the unit than it must. */
+    /** The replica's zone holds too many replicas of the unit. */
     ZONE,
-    /** Its node holds more than its quota. */
+    /** The replica's node exceeds its replica quota. */
     COUNT,
-    /** Its node works more than its share. */
+    /** The replica's node exceeds its share of the load. */
     LOAD
 }

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What to do, why, and what it brings.
+ * The planner's output: the moves to perform and their expected effect.
  *
- * @param after     the placement once all is done
- * @param moves     replicas to move, the most urgent first
- * @param transfers leaderships to pass once the moves are done
- * @param replicas  deviation of replicas a node
- * @param leaders   deviation of leaders a node
- * @param load      deviation of the hottest node's work above its share
- * @param loadBound the load deviation that no placement can go below
- * @param limits    what the plan was asked to keep to
+ * @param after placement after the plan has been executed
+ * @param moves replica moves in priority order
+ * @param transfers leadership transfers to perform after the moves
+ * @param replicas deviation in replicas per node
+ * @param leaders deviation in leaders per node
+ * @param load excess of the most loaded node over its share
+ * @param loadBound lower bound on the load deviation of any placement
+ * @param limits limits used to compute the plan
  */
 public record Plan(
         Placement after,
@@ -31,7 +31,7 @@ public record Plan(
         transfers = List.copyOf(transfers);
     }
 
-    /** A deviation before and after; 0.1 is 10 %. */
+    /** A deviation before and after the plan; 0.1 means 10%. */
     public record Change(double before, double after) {
         @Override
         public String toString() {
@@ -39,17 +39,17 @@ public record Plan(
         }
     }
 
-    /** Returns the bytes that all moves send. */
+    /** Returns the total bytes transferred by all moves. */
     public long bytes() {
         return moves.stream().mapToLong(Move::bytes).sum();
     }
 
-    /** Returns whether even the best placement leaves the hottest node above the goal. */
+    /** Returns whether every possible placement exceeds the load deviation threshold. */
     public boolean isBeyondPlacement() {
         return loadBound > limits.startDeviation();
     }
 
-    /** Returns the plan for people: deviations, the bound, moves by reason, and what would help where moving does not. */
+    /** Returns a human-readable summary of the deviations and moves, with advice if the load cannot be balanced. */
     public String explain() {
         try (Formatter text = new Formatter(Locale.ROOT)) {
             text.format("deviation   before      after%n");
@@ -57,7 +57,7 @@ public record Plan(
             text.format("leaders  %s%n", leaders);
             text.format("load     %s, no placement is below %.2f %%%n", load, 100 * loadBound);
             int atATime = limits.maxMoving(after.units());
-            text.format("moves: %d of %,d bytes, %d units at a time", moves.size(), bytes(), atATime);
+            text.format("moves: %d (%,d bytes), up to %d units at a time", moves.size(), bytes(), atATime);
             text.format("; leader transfers: %d%n", transfers.size());
             for (MoveReason reason : MoveReason.values()) {
                 List<Move> ofReason =
@@ -68,8 +68,8 @@ public record Plan(
                 }
             }
             if (isBeyondPlacement()) {
-                text.format("Some units work more than a node's share: moving data cannot bring the load deviation%n");
-                text.format("below %.0f %%. Read replicas of the hottest units, or a split, can.%n", 100 * loadBound);
+                text.format("Some units exceed a node's share of the load. Moving data cannot bring the deviation%n");
+                text.format("below %.0f %%. Read replicas or a split of the hottest units would help.%n", 100 * loadBound);
             }
             return text.toString();
         }

@@ -4,21 +4,21 @@ import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 
 /**
- * What a plan is made from.
+ * Input to the {@link Planner}.
  *
- * @param topology the nodes that may hold units; a node that is being drained is not among them
- * @param current  where the units are now
- * @param stats    work and size of each unit
- * @param limits   when to begin and when to be content
+ * @param topology nodes eligible to hold units, excluding draining nodes
+ * @param current current placement
+ * @param stats load and size of each unit
+ * @param limits thresholds for starting and stopping load balancing
  */
 public record PlanRequest(Topology topology, Placement current, UnitStats stats, PlannerLimits limits) {
     public PlanRequest {
         if (stats.units() != current.units()) {
-            throw new IllegalArgumentException(current.units() + " units and stats of " + stats.units());
+            throw new IllegalArgumentException("placement has " + current.units() + " units, but the statistics cover " + stats.units());
         }
     }
 
-    /** A request that knows nothing of loads and sizes. */
+    /** Creates a request with default limits and no load or size statistics. */
     public static PlanRequest of(Topology topology, Placement current) {
         return new PlanRequest(topology, current, UnitStats.unknown(current.units()), PlannerLimits.DEFAULT);
     }

@@ -8,16 +8,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Makes a plan from the state of the cluster: counts first, then load, then leaders, which cost nothing.
+ * Computes a rebalancing plan in three phases: replica counts, load, then leaders.
  *
- * <p>Pure and deterministic: no clock, no randomness, no I/O; any thread. Counts are always brought to their quotas with
- * the fewest moves; load is touched only when it deviates by more than the limits' start, and until it is below their
- * stop or nothing helps; where {@link LoadBound} says that no placement reaches the start, nothing is moved for load.
+ * <p>Replica counts are always brought to their quotas with as few moves as possible. Load is balanced only if its
+ * deviation exceeds the start threshold and {@link LoadBound} does not rule out meeting that threshold. Load
+ * balancing ends at the stop threshold or at a local optimum.
+ *
+ * <p>Deterministic, stateless and thread-safe.
  */
 public final class Planner {
     private Planner() {}
 
-    /** Plans. */
+    /** Computes the plan for the given cluster state. */
     public static Plan plan(PlanRequest request) {
         Topology topology = request.topology();
         Placement before = request.current();

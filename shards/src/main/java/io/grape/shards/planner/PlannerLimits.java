@@ -4,15 +4,17 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * When balancing begins and ends, and how much of it may go on at a time.
+ * Thresholds and concurrency limits for rebalancing.
  *
- * @param startDeviation    balancing begins above this deviation; 0.1 is 10 %
- * @param stopDeviation     and ends below this one
- * @param maxMovingFraction most of the units that may be moving at a time, at least one
- * @param coolDownNs        rest between two runs, nanoseconds
+ * @param startDeviation deviation above which rebalancing starts; 0.1 means 10%
+ * @param stopDeviation deviation below which rebalancing stops
+ * @param maxMovingFraction maximum fraction of units moving concurrently; one unit is always allowed
+ * @param coolDownNs minimum time between runs
  */
 public record PlannerLimits(double startDeviation, double stopDeviation, double maxMovingFraction, long coolDownNs) {
-    /** Begin above 10 %, end below 5 %, 5 % of the units moving, one minute of rest. */
+    /**
+     * Starts above 10% deviation, stops below 5%, moves up to 5% of units concurrently and cools down for one minute.
+     */
     public static final PlannerLimits DEFAULT = new PlannerLimits(0.10, 0.05, 0.05, 60_000_000_000L);
 
     public PlannerLimits {
@@ -20,13 +22,11 @@ public record PlannerLimits(double startDeviation, double stopDeviation, double 
         if (!ordered || !(maxMovingFraction > 0 && maxMovingFraction <= 1) || coolDownNs < 0) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "planner limits need 0 < stop <= start deviation, a moving fraction within (0, 1] and a rest of at"
-                            + " least 0: start " + startDeviation + ", stop " + stopDeviation + ", moving "
-                            + maxMovingFraction + ", rest " + coolDownNs + " ns");
+                    "invalid planner limits: startDeviation=" + startDeviation + " stopDeviation=" + stopDeviation + " maxMovingFraction=" + maxMovingFraction + " coolDownNs=" + coolDownNs + "; expected 0 < stop <= start, a fraction in (0, 1] and a non-negative cool-down");
         }
     }
 
-    /** Returns how many of so many units may be moving at a time. */
+    /** Returns the maximum number of units that may move concurrently, given the total. */
     public int maxMoving(int units) {
         return Math.max(1, (int) (units * maxMovingFraction));
     }

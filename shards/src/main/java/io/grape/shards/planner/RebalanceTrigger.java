@@ -1,35 +1,36 @@
 package io.grape.shards.planner;
 
 /**
- * Whether to balance now: hysteresis, rest between runs, and nothing while anything has too few replicas.
+ * Decides when to rebalance, with hysteresis and a cool-down between runs. Rebalancing is deferred while any unit is
+ * under-replicated; replica repair does not depend on this trigger.
  *
- * <p>Pure: what was before comes in as an argument. Repair of missing replicas is not balancing and never waits for this.
+ * <p>Stateless and thread-safe.
  */
 public final class RebalanceTrigger {
     private RebalanceTrigger() {}
 
-    /** What to do now. */
+    /** The action that the caller should take. */
     public enum Decision {
-        /** Leave things as they are. */
+        /** No rebalancing is needed. */
         REST,
-        /** Balance, or go on balancing. */
+        /** Start or continue rebalancing. */
         RUN,
-        /** End the run that is going on: the goal is reached. */
+        /** End the current run because the target deviation has been reached. */
         FINISH,
-        /** Wait until every unit has its replicas. */
+        /** Wait until all units are fully replicated. */
         WAIT_FOR_REPLICAS,
-        /** The last run ended too short a time ago. */
+        /** Wait for the cool-down period to elapse. */
         COOL_DOWN
     }
 
     /**
-     * Decides.
+     * Returns the action for the current cluster state.
      *
-     * @param deviation       largest deviation of replicas, leaders and load
-     * @param running         whether a run is going on
-     * @param underReplicated number of units with fewer replicas than they should have
-     * @param sinceLastRunNs  time since the last run ended, nanoseconds; {@link Long#MAX_VALUE} before the first
-     * @param limits          the thresholds
+     * @param deviation maximum of the replica, leader and load deviations
+     * @param running whether a run is in progress
+     * @param underReplicated number of under-replicated units
+     * @param sinceLastRunNs time since the last run ended, or {@link Long#MAX_VALUE} before the first run
+     * @param limits rebalancing thresholds
      */
     public static Decision decide(
             double deviation, boolean running, int underReplicated, long sinceLastRunNs, PlannerLimits limits) {

@@ -1,30 +1,30 @@
 package io.grape.shards.planner;
 
-/** What the planner knows of each unit besides its place: how much it works and how large it is. Immutable; any thread. */
+/** Load and size of each placement unit (shard or group). Immutable. */
 public final class UnitStats {
     private final double[] loads;
     private final long[] bytes;
 
     /**
-     * Copies its arguments, which have one value for each unit.
+     * Creates statistics from copies of two arrays indexed by unit.
      *
-     * @param loads work of one replica, in any one measure; not negative
-     * @param bytes size, bytes
+     * @param loads non-negative load per replica, in any consistent metric
+     * @param bytes size in bytes
      */
     public UnitStats(double[] loads, long[] bytes) {
         if (loads.length != bytes.length) {
-            throw new IllegalArgumentException(loads.length + " loads and " + bytes.length + " sizes");
+            throw new IllegalArgumentException("array lengths differ: " + loads.length + " loads and " + bytes.length + " sizes");
         }
         for (double load : loads) {
             if (!(load >= 0) || Double.isInfinite(load)) {
-                throw new IllegalArgumentException("a load of " + load);
+                throw new IllegalArgumentException("load must be finite and non-negative, but was " + load);
             }
         }
         this.loads = loads.clone();
         this.bytes = bytes.clone();
     }
 
-    /** Stats of so many units of which nothing is known. */
+    /** Returns statistics with zero load and size for every unit. */
     public static UnitStats unknown(int units) {
         return new UnitStats(new double[units], new long[units]);
     }
@@ -34,12 +34,12 @@ public final class UnitStats {
         return loads.length;
     }
 
-    /** Returns the work of one replica of a unit. */
+    /** Returns the load on one replica of a unit. */
     public double load(int unit) {
         return loads[unit];
     }
 
-    /** Returns the size of a unit, bytes. */
+    /** Returns the size of a unit in bytes. */
     public long bytes(int unit) {
         return bytes[unit];
     }

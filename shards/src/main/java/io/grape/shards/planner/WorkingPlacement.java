@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * A placement that is being changed: slots hold node numbers of the topology, and each node's count is kept.
+ * The planner's working copy of a placement, with per-node replica counts. Slots hold topology indexes instead of
+ * node ids.
  *
- * <p>Owned by one planning; not shared.
+ * <p>Not thread-safe; used for a single plan.
  */
 final class WorkingPlacement {
     static final int NONE = -1;
@@ -33,7 +34,7 @@ final class WorkingPlacement {
         for (int unit = 0; unit < units; unit++) {
             for (int slot = 0; slot < replicationFactor; slot++) {
                 int number = topology.numberOf(placement.node(unit, slot));
-                // A node that is gone, a zone that is too full, and a node named twice all leave the slot vacant.
+                // Leave the slot vacant if the node was removed, is a duplicate or would exceed the zone limit.
                 if (number >= 0 && fits(unit, NONE, number)) {
                     set(unit, slot, number);
                 }
@@ -73,7 +74,10 @@ final class WorkingPlacement {
         return NONE;
     }
 
-    /** Whether a unit may have a replica on {@code node} once the one on {@code leaving} is gone. */
+    /**
+     * Returns whether {@code node} can replace a replica of the unit without creating a duplicate or exceeding the
+     * zone limit.
+     */
     boolean fits(int unit, int leaving, int node) {
         int inZone = 0;
         int zone = topology.zoneOf(node);
@@ -99,7 +103,10 @@ final class WorkingPlacement {
         }
     }
 
-    /** Whether a node holds a unit that it did not hold at first, so that it must be sent anyway. */
+    /**
+     * Returns whether this replica is absent from the original placement, so that its data must be transferred
+     * anyway.
+     */
     boolean isFresh(int unit, int node) {
         for (int slot = 0; slot < replicationFactor; slot++) {
             if (original[unit * replicationFactor + slot] == node) {
@@ -114,12 +121,12 @@ final class WorkingPlacement {
         set(unit, slotOf(unit, from), to);
     }
 
-    /** Returns the units that a node holds, ascending. */
+    /** Returns a node's units in ascending order. */
     int[] unitsOf(int node) {
         return unitsOf(node, ascending);
     }
 
-    /** Returns the units that a node holds, in the order of a list of all units. */
+    /** Returns a node's units in the order given by {@code order}, a permutation of all units. */
     int[] unitsOf(int node, int[] order) {
         int[] found = new int[held[node]];
         int next = 0;
@@ -132,9 +139,9 @@ final class WorkingPlacement {
     }
 
     /**
-     * Returns the placement with node ids.
+     * Converts to an immutable placement of node ids.
      *
-     * @param before a replica that was there leads before one that has yet to be filled
+     * @param before original placement, whose replicas are preferred as leaders
      */
     Placement toPlacement(Placement before) {
         int[] ids = new int[slots.length];

@@ -1,15 +1,15 @@
 /**
- * What to move so that nodes hold, lead and work their shares: a pure function from the state of the cluster to a plan.
+ * Computes plans that balance replicas, load and leaders across nodes. The entry point is
+ * {@link io.grape.shards.planner.Planner}, which runs three phases:
  *
  * <pre>
- *   Planner.plan(request) --CountBalancer--> replicas by quota, moving the least that can be moved
- *                         --LeaderBalance--> leaders by quota; transfers move no data
- *                         --LoadBalancer --> exchanges between hot and cold nodes, which keep the counts
- *                         --> Plan: moves with their reasons, deviations before and after, the bound, explain()
+ *   1. ReplicaCountBalancer  meets replica quotas with as few moves as possible
+ *   2. LoadBalancer          swaps units between busy and idle nodes, preserving replica counts
+ *   3. LeaderBalancer        meets leader quotas without moving data
  * </pre>
  *
- * <p>Equal input gives an equal plan on any thread of any node. The planner moves nothing itself and knows no clock: when
- * a plan is wanted is {@link io.grape.shards.planner.RebalanceTrigger}'s to say, and carrying it out is the caller's.
+ * <p>Planning is deterministic, has no side effects and can run on any thread.
+ * {@link io.grape.shards.planner.RebalanceTrigger} decides when to rebalance, and the caller executes the plan.
  */
 @NullMarked
 package io.grape.shards.planner;

@@ -17,26 +17,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The planner's word on which shards groups should own: groups stand in the place of nodes, and a shard has one owner.
+ * A plan that balances shards across groups. It reuses {@link Planner} by treating groups as nodes, with a
+ * replication factor of 1.
  *
- * @param plan  as the planner made it
- * @param moves of it, as group 0 records them
+ * @param plan the planner's output
+ * @param moves the moves in the form that the metadata group stores
  */
 public record GroupPlan(Plan plan, List<RunMove> moves) {
     private static final int ONE_OWNER = 1;
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the moves. */
     public GroupPlan {
         moves = List.copyOf(moves);
     }
 
     /**
-     * Plans. Pure.
+     * Computes a plan without side effects.
      *
-     * @param table      of group 0
-     * @param groups     that may own shards; every other owner is emptied
-     * @param migrations the last one of each shard; a shard whose migration goes on stays out of the plan
-     * @param stats      work and size of each shard
+     * @param table current shard table
+     * @param groups groups eligible to own shards; all others are drained
+     * @param migrations latest migration of each shard; shards still migrating get no move
+     * @param stats load and size of each shard
      */
     public static GroupPlan of(
             ShardTable table,
@@ -58,7 +59,7 @@ public record GroupPlan(Plan plan, List<RunMove> moves) {
         Plan plan = Planner.plan(new PlanRequest(topology, new Placement(ONE_OWNER, owners), stats, limits));
         List<RunMove> moves = new ArrayList<>();
         for (Move move : plan.moves()) {
-            // The planner calls an owner that is not to be one any more a vacancy; the table still names it.
+            // The planner treats an ineligible owner as a vacancy, so read the source from the table.
             int from = table.groupOf(move.unit());
             if (!isMoving.getOrDefault(move.unit(), false) && from != move.to()) {
                 long id = nextId.getOrDefault(move.unit(), 1L);
@@ -68,7 +69,10 @@ public record GroupPlan(Plan plan, List<RunMove> moves) {
         return new GroupPlan(plan, moves);
     }
 
-    /** Returns the deviation that a trigger looks at: of counts, and of load where a placement can do anything about it. */
+    /**
+     * Returns the deviation for the rebalance trigger: the larger of the count and load deviations. Load is ignored
+     * if no placement can balance it.
+     */
     public double deviation() {
         double load = plan.isBeyondPlacement() ? 0 : plan.load().before();
         return Math.max(plan.replicas().before(), load);

@@ -1,14 +1,14 @@
 package io.grape.shards.rebalance;
 
-/** How far a move of a plan is. */
+/** State of one move in a rebalance run. */
 public enum MoveState {
-    /** Its turn has not come. */
+    /** The migration has not started. */
     WAITS(0),
-    /** Its migration is on its way. */
+    /** The migration is in progress. */
     MOVES(1),
     /** The destination owns the shard, and neither group has anything left to do. */
     DONE(2),
-    /** Its migration was aborted, or the shard went elsewhere. */
+    /** The migration was aborted, or the move is obsolete. */
     GIVEN_UP(3);
 
     private final int number;
@@ -17,12 +17,12 @@ public enum MoveState {
         this.number = number;
     }
 
-    /** Returns the number that it has in replies. */
+    /** Returns the code used in the wire protocol. */
     public int number() {
         return number;
     }
 
-    /** Returns the state that has a number. */
+    /** Returns the state for a wire code, or {@link #GIVEN_UP} if the code is unknown. */
     public static MoveState of(int number) {
         for (MoveState state : values()) {
             if (state.number == number) {

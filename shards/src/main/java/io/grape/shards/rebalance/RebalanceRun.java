@@ -3,18 +3,18 @@ package io.grape.shards.rebalance;
 import java.util.List;
 
 /**
- * The plan that runs or ran last. Immutable; any thread.
+ * The current or most recent execution of a rebalance plan. Immutable.
  *
- * @param runId     1, 2, 3 ...; 0 before the first
- * @param isRunning whether it is being carried out
- * @param isPaused  whether no further shard of it begins to move; it stays paused for the next plan too
- * @param moves     in their order
+ * @param runId sequence number starting at 1, or 0 before the first run
+ * @param isRunning whether the run is in progress
+ * @param isPaused whether starting new migrations is suspended; carries over to the next run
+ * @param moves moves in execution order
  */
 public record RebalanceRun(long runId, boolean isRunning, boolean isPaused, List<RunMove> moves) {
-    /** Nothing was ever rebalanced. */
+    /** The state before the first run. */
     public static final RebalanceRun NONE = new RebalanceRun(0, false, false, List.of());
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the moves. */
     public RebalanceRun {
         moves = List.copyOf(moves);
     }

@@ -8,20 +8,21 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Group 0's record of rebalancing: changed by committed commands alone, and a command that does not apply changes nothing.
+ * The metadata group's replicated rebalancing state. Only committed commands modify it, and a command whose
+ * preconditions do not hold is ignored.
  *
  * <pre>
  * Rebalancing v1, little-endian
  * offset  size  field    meaning
  *      0     4  version  1
- *      4     8  runId    of the plan that runs or ran last
- *     12     4  running  1 while it is carried out
- *     16     4  paused   1 while it is paused
- *     20     4  count    moves
+ *      4     8  runId    id of the current or most recent run
+ *     12     4  running  1 while the run is in progress
+ *     16     4  paused   1 while rebalancing is paused
+ *     20     4  count    number of moves
  *      +    32  move     int shard, int from, int to, int reason (0 to 3), long bytes, long migrationId
  * </pre>
  *
- * <p>Thread: the apply agent's; {@link #run} is for any.
+ * <p>Confined to the apply thread, except for {@link #run()}, which is thread-safe.
  */
 public final class RebalanceState {
     private static final int VERSION = 1;
@@ -31,22 +32,22 @@ public final class RebalanceState {
 
     private volatile RebalanceRun run = RebalanceRun.NONE;
 
-    /** Returns the plan as of the last applied command. Any thread. */
+    /** Returns the run as of the last applied command. Thread-safe. */
     public RebalanceRun run() {
         return run;
     }
 
-    /** Returns the number that a reason has in commands and in the saved state. */
+    /** Returns the code that represents a reason in commands and serialized state. */
     public static int numberOf(MoveReason reason) {
         return REASONS.indexOf(reason);
     }
 
-    /** Returns the reason that has a number; the last one for a number that a newer version gave. */
+    /** Returns the reason for a code. Unknown codes from newer versions map to the lowest-priority reason. */
     public static MoveReason reasonOf(int number) {
         return number >= 0 && number < REASONS.size() ? REASONS.get(number) : REASONS.getLast();
     }
 
-    /** Begins a plan, if none is running and the number is the next one. */
+    /** Starts a run. Returns false if one is in progress, the id is out of sequence or there are no moves. */
     public boolean begin(long runId, List<RunMove> moves) {
         RebalanceRun last = run;
         if (last.isRunning() || runId != last.runId() + 1 || moves.isEmpty()) {
@@ -56,7 +57,7 @@ public final class RebalanceState {
         return true;
     }
 
-    /** Ends the plan that runs. */
+    /** Finishes a run. Returns false if that run is not in progress. */
     public boolean end(long runId) {
         RebalanceRun last = run;
         if (!last.isRunning() || runId != last.runId()) {
@@ -66,13 +67,13 @@ public final class RebalanceState {
         return true;
     }
 
-    /** Pauses, or goes on. */
+    /** Pauses or resumes rebalancing. */
     public void pause(boolean isPaused) {
         RebalanceRun last = run;
         run = new RebalanceRun(last.runId(), last.isRunning(), isPaused, last.moves());
     }
 
-    /** Returns it as bytes; equal states give equal bytes. */
+    /** Serializes the state deterministically. */
     public byte[] encode() {
         RebalanceRun now = run;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(24 + now.moves().size() * MOVE_BYTES);
@@ -94,9 +95,9 @@ public final class RebalanceState {
     }
 
     /**
-     * Takes what {@link #encode} wrote in place of what there is.
+     * Replaces the contents with state written by {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is of another version or shape
+     * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public void decode(DirectBuffer state, int offset, int length) {
         Bytes bytes = new Bytes(state, offset, length);

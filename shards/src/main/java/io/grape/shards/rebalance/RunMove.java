@@ -3,13 +3,13 @@ package io.grape.shards.rebalance;
 import io.grape.shards.planner.MoveReason;
 
 /**
- * One shard that a plan moves.
+ * A planned shard migration in a rebalance run.
  *
- * @param shard       that moves
- * @param from        group that owned it when the plan was made
- * @param to          group that is to own it
- * @param reason      why
- * @param bytes       of the shard; 0 if nobody has counted yet
- * @param migrationId that the move has in group 0: a later one is not of this plan
+ * @param shard shard to migrate
+ * @param from group that owned the shard at planning time
+ * @param to destination group
+ * @param reason reason for the move
+ * @param bytes shard size, or 0 if not yet measured
+ * @param migrationId id that the migration will have; migrations with higher ids are not part of this run
  */
 public record RunMove(int shard, int from, int to, MoveReason reason, long bytes, long migrationId) {}

@@ -10,20 +10,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a plan is, and what to begin next: a function of what group 0 has applied, so that whoever leads it goes on.
+ * Progress of a rebalance run and the moves to start next. Derived entirely from the metadata group's applied state,
+ * so a new leader can resume the run.
  *
- * @param states of the moves, in their order
- * @param next   moves to begin now
- * @param live   migrations that go on, of this plan or not
+ * @param states state of each move, in plan order
+ * @param next moves to start now
+ * @param live number of unfinished migrations, including those outside this run
  */
 public record RunProgress(List<MoveState> states, List<RunMove> next, int live) {
-    /** Copies the lists. */
+    /** Makes defensive copies of the lists. */
     public RunProgress {
         states = List.copyOf(states);
         next = List.copyOf(next);
     }
 
-    /** As given, for shards of any size, and where every group of the table may own shards. */
+    /** Computes progress with no byte limit and with every group in the table eligible to own shards. */
     public static RunProgress of(
             RebalanceRun run, ShardTable table, List<MigrationTable.Entry> migrations, int atATime, boolean mayBegin) {
         List<Integer> owners = table.groups().stream().map(ShardGroup::groupId).toList();
@@ -31,22 +32,22 @@ public record RunProgress(List<MoveState> states, List<RunMove> next, int live) 
     }
 
     /**
-     * What may be on its way at a time.
+     * Limits on concurrent migrations.
      *
-     * @param shards most migrations
-     * @param bytes  most of the shards of the plan, as they were counted; one shard may have more
+     * @param shards maximum number of migrations
+     * @param bytes maximum total size of the run's migrating shards; a single shard may exceed it
      */
     public record Together(int shards, long bytes) {}
 
     /**
-     * Looks at a plan.
+     * Computes the progress of a run.
      *
-     * @param run        that is being carried out, or was
-     * @param table      of group 0
-     * @param owners     groups that may own shards: others take none any more
-     * @param migrations the last one of each shard
-     * @param most       that may go on at a time
-     * @param mayBegin   false while a group lacks a replica: what goes on is finished, and nothing begins
+     * @param run current or most recent run
+     * @param table current shard table
+     * @param owners groups eligible to receive shards
+     * @param migrations latest migration of each shard
+     * @param most limits on concurrent migrations
+     * @param mayBegin false while a group is under-replicated; active migrations continue but no new ones start
      */
     public static RunProgress of(
             RebalanceRun run,
@@ -85,13 +86,12 @@ public record RunProgress(List<MoveState> states, List<RunMove> next, int live) 
     private static MoveState stateOf(
             RunMove move, ShardTable table, Set<Integer> takers, MigrationTable.@Nullable Entry last) {
         if (last == null || last.migration().migrationId() < move.migrationId()) {
-            // A group that was parked since the plan was made takes nothing, and one that retires would have to hand it
-            // on.
+            // Drop the move if the shard changed owner, or the destination has since been parked or is retiring.
             boolean mayMove = table.groupOf(move.shard()) == move.from() && takers.contains(move.to());
             return mayMove ? MoveState.WAITS : MoveState.GIVEN_UP;
         }
         if (last.migration().migrationId() > move.migrationId()) {
-            // Somebody moved it since, and knew better.
+            // A later migration has superseded this move.
             return table.groupOf(move.shard()) == move.to() ? MoveState.DONE : MoveState.GIVEN_UP;
         }
         if (!last.isFinished()) {
@@ -100,7 +100,7 @@ public record RunProgress(List<MoveState> states, List<RunMove> next, int live) 
         return last.migration().state() == State.COMMITTED ? MoveState.DONE : MoveState.GIVEN_UP;
     }
 
-    /** Returns whether nothing of the plan is left to do. */
+    /** Returns whether every move has completed or been aborted. */
     public boolean isOver() {
         return states.stream().noneMatch(state -> state == MoveState.WAITS || state == MoveState.MOVES);
     }

@@ -1,6 +1,8 @@
 /**
- * A plan that is being carried out: which shards are to move between groups, as group 0 replicates it, and what is to be done next
- * for it. Pure: whoever leads group 0 asks {@link io.grape.shards.rebalance.RunProgress} and begins the moves that it names.
+ * Replicated state and progress tracking for shard rebalancing.
+ *
+ * <p>The metadata group stores the planned moves. Its leader evaluates {@link io.grape.shards.rebalance.RunProgress}
+ * and starts the migrations that are due. This package does no I/O.
  */
 @NullMarked
 package io.grape.shards.rebalance;

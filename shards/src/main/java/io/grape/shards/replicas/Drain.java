@@ -1,10 +1,11 @@
 package io.grape.shards.replicas;
 
 /**
- * A node whose replicas are to go elsewhere.
+ * A request to move all replicas off a node.
  *
- * @param nodeId      that is emptied
- * @param to          node that takes all of them, or {@link ReplicaMove#NOBODY} if the plan chooses
- * @param isAutomatic whether it was begun because the node was not heard of, so that it ends when the node is
+ * @param nodeId node to drain
+ * @param to node that receives the replicas, or {@link ReplicaMove#NOBODY} to let the planner choose
+ * @param isAutomatic whether the drain started because the node was unreachable; if so, it ends when the node
+ *     recovers
  */
 public record Drain(int nodeId, int to, boolean isAutomatic) {}

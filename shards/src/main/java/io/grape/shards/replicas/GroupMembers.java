@@ -3,15 +3,15 @@ package io.grape.shards.replicas;
 import java.util.List;
 
 /**
- * What the leader of a group says of its members.
+ * A group's membership as reported by its leader.
  *
- * @param configurationIndex index of the entry that brought these members; a request for a change names it
- * @param isChanging         a change is under way: joint, or not committed yet
- * @param voters             node ids
- * @param learners           node ids
- * @param leader             who says this
- * @param caughtUp           learners that hold all but the last few entries
- * @param holders            nodes that still keep files of the group, members or not; as far as known
+ * @param configurationIndex log index of the configuration entry, used as a precondition for changes
+ * @param isChanging whether the configuration is joint or uncommitted
+ * @param voters node ids of the voters
+ * @param learners node ids of the learners
+ * @param leader node id of the reporting leader
+ * @param caughtUp learners within a few entries of the leader's log
+ * @param holders nodes known to have the group's files, including former members
  */
 public record GroupMembers(
         long configurationIndex,

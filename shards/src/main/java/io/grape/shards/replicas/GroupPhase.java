@@ -1,16 +1,16 @@
 package io.grape.shards.replicas;
 
-/** How far a data group is, from its making to its end. */
+/** Lifecycle phase of a data group. */
 public enum GroupPhase {
-    /** Its members come together; it is not in the shard table yet. */
+    /** The group is adding its initial members and is not yet in the shard table. */
     FORMING(0),
-    /** It is in the shard table and may own shards. */
+    /** The group is in the shard table and may own shards. */
     SERVING(1),
-    /** It serves, and its shards are to go to other groups. */
+    /** The group still serves requests while its shards migrate to other groups. */
     RETIRING(2),
-    /** It owns nothing and is in no table; a node that joins later may get it. */
+    /** The group owns no shards and has left the table. It can be reused for a node that joins later. */
     PARKED(3),
-    /** It owned nothing when too few of its replicas were left to go on. Its number is not used again. */
+    /** The group lost its quorum while it owned no shards and was abandoned. Its id is never reused. */
     LOST(4);
 
     private final int code;
@@ -19,7 +19,7 @@ public enum GroupPhase {
         this.code = code;
     }
 
-    /** Returns the number under which it is stored and sent. */
+    /** Returns the code used on disk and in the wire protocol. */
     public int code() {
         return code;
     }
@@ -30,9 +30,9 @@ public enum GroupPhase {
     }
 
     /**
-     * Returns the phase of a number.
+     * Returns the phase for a code.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the code is unknown
      */
     public static GroupPhase of(int code) {
         return switch (code) {
@@ -41,7 +41,7 @@ public enum GroupPhase {
             case 2 -> RETIRING;
             case 3 -> PARKED;
             case 4 -> LOST;
-            default -> throw new IllegalArgumentException("no phase of a group has the number " + code);
+            default -> throw new IllegalArgumentException("unknown group phase code " + code);
         };
     }
 }

@@ -5,20 +5,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What group 0 knows of the replicas of one data group: where they should stand, and what the group's leader last said of where they do.
+ * The desired and last reported membership of a data group, as stored by the metadata group.
  *
- * <p>Immutable; lists are in ascending order.
+ * <p>Immutable. Lists are sorted by node id.
  *
- * @param groupId            of the group
- * @param home               node for which the group was made, and which leads it if it can
- * @param phase              how far the group is
- * @param isPinned           whether a person chose the wanted nodes, so that no plan changes them without need
- * @param wanted             nodes that should vote
- * @param configurationIndex version of the members that the leader named last, or {@link #NEVER_REPORTED}
- * @param voters             that the leader named last
- * @param learners           that the leader named last
- * @param asked              nodes that an earlier wish named and that are wanted no more, until the group stands where it should: its leader may
- *                           have begun to take them in, and group 0 must not let such a node go
+ * @param groupId group id
+ * @param home node that the group was created for, and its preferred leader
+ * @param phase lifecycle phase
+ * @param isPinned whether an operator chose the desired voters; the planner changes them only if necessary
+ * @param wanted nodes that should be voters
+ * @param configurationIndex index of the last reported configuration, or {@link #NEVER_REPORTED}
+ * @param voters last reported voters
+ * @param learners last reported learners
+ * @param asked nodes from superseded assignments, retained until membership converges. The leader may already be
+ *     adding them, so they must not be removed from the cluster.
  */
 public record GroupReplicas(
         int groupId,
@@ -30,7 +30,7 @@ public record GroupReplicas(
         List<Integer> voters,
         List<Integer> learners,
         List<Integer> asked) {
-    /** No leader of the group has said anything yet. */
+    /** Configuration index of a group whose leader has not yet reported its membership. */
     public static final long NEVER_REPORTED = -1;
 
     public GroupReplicas {
@@ -40,22 +40,22 @@ public record GroupReplicas(
         asked = asked.stream().sorted().toList();
     }
 
-    /** A group of which nothing was reported. */
+    /** Creates an entry with no reported membership. */
     static GroupReplicas unreported(int groupId, int home, GroupPhase phase, List<Integer> wanted) {
         return new GroupReplicas(groupId, home, phase, false, wanted, NEVER_REPORTED, List.of(), List.of(), List.of());
     }
 
-    /** Returns whether a leader of the group has named its members. */
+    /** Returns whether a leader has reported the group's membership. */
     public boolean isReported() {
         return configurationIndex != NEVER_REPORTED;
     }
 
-    /** Returns whether exactly the wanted nodes vote, and nobody learns. */
+    /** Returns whether the reported voters equal the desired voters and there are no learners. */
     public boolean isSettled() {
         return isReported() && wanted.equals(voters) && learners.isEmpty();
     }
 
-    /** Returns whether the node holds a replica or is to hold one. */
+    /** Returns whether the node holds a replica or may be about to receive one. */
     public boolean names(int nodeId) {
         return wanted.contains(nodeId)
                 || voters.contains(nodeId)
@@ -83,7 +83,7 @@ public record GroupReplicas(
                 : new GroupReplicas(groupId, home, phase, isPinned, wanted, index, newVoters, newLearners, asked);
     }
 
-    /** Nobody holds it, and nobody should. */
+    /** Returns a copy in the {@code LOST} phase, with no actual or desired members. */
     GroupReplicas lost() {
         long index = Math.max(configurationIndex, 0);
         return new GroupReplicas(

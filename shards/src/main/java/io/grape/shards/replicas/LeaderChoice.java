@@ -11,18 +11,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Chooses where each group should be led: at home if home votes and stays, and so that each node leads its share.
+ * Computes the preferred leader of each group. The home node is favoured if it is an eligible voter, subject to an
+ * even distribution of leaders.
  *
- * <p>Equal records give equal choices, so every node can evaluate this by itself. Pure; any thread.
+ * <p>The result is deterministic, so every node can compute it independently. Thread-safe.
  */
 public final class LeaderChoice {
     private LeaderChoice() {}
 
     /**
-     * Returns the preferred leader of each group; groups without a member that stays are left out.
+     * Returns the preferred leader by group id, omitting groups that have no eligible voter.
      *
-     * @param groups as group 0 knows them
-     * @param drains nodes that should lead nothing
+     * @param groups groups recorded in the metadata group
+     * @param drains active drains, whose nodes are ineligible
      */
     public static Map<Integer, Integer> of(List<GroupReplicas> groups, List<Drain> drains) {
         List<Integer> leaving = drains.stream().map(Drain::nodeId).toList();

@@ -13,34 +13,34 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where the replicas of a node go that is to be emptied, or that stays down: the plan of a cluster without it.
+ * Finds new nodes for the replicas of a draining or failed node by planning a placement without it.
  *
- * <p>Pure; any thread.
+ * <p>Stateless and thread-safe.
  */
 public final class NodeDrain {
     private NodeDrain() {}
 
-    /** A drain that has a place for everything, or what it has none for. */
+    /** The planned moves, and the groups for which no replacement node exists. */
     public record Result(List<ReplicaMove> moves, List<Integer> groupsWithoutPlace) {
         public Result {
             moves = List.copyOf(moves);
             groupsWithoutPlace = List.copyOf(groupsWithoutPlace);
         }
 
-        /** Returns whether the node can be emptied with every group keeping its number of replicas. */
+        /** Returns whether the node can be drained without reducing any group's replica count. */
         public boolean isPossible() {
             return groupsWithoutPlace.isEmpty();
         }
     }
 
     /**
-     * Plans.
+     * Plans the drain of one node.
      *
-     * @param nodes     all nodes, the one to be emptied too
-     * @param groupIds  id of each unit of the placement
-     * @param placement where replicas stand
-     * @param bytes     size of each group
-     * @param nodeId    to be emptied
+     * @param nodes all nodes, including the one to drain
+     * @param groupIds group id of each unit in the placement
+     * @param placement current replica placement
+     * @param bytes size of each group
+     * @param nodeId node to drain
      */
     public static Result plan(List<NodeSpec> nodes, int[] groupIds, Placement placement, long[] bytes, int nodeId) {
         List<NodeSpec> rest =

@@ -21,18 +21,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Says where the replicas of the data groups should stand, given the nodes that there are and those that are to be emptied.
+ * Computes the desired replica placement of the data groups from the cluster's nodes and active drains.
  *
- * <p>A group is left alone while it moves, unless it waits for a node that is gone; a few groups move at a time; one that a person has
- * placed moves only if it must. What a silent node holds stays with it, and nobody waits for it to take more. Pure and deterministic; any
- * thread.
+ * <p>Only a few groups move concurrently. A group that is already moving is reassigned only if a target node is no
+ * longer eligible or reachable, and a pinned group moves only if necessary. An unreachable node keeps its replicas
+ * but receives no new ones.
  *
- * @param groups   as group 0 knows them
- * @param nodes    of the cluster, those that are emptied too, by ascending id
- * @param drains   nodes that are emptied
- * @param replicas of each group, or {@link #EVERY_NODE}
- * @param silent   nodes that were not heard lately
- * @param special  nodes with a zone or a weight, by their ids
+ * <p>Immutable and deterministic.
+ *
+ * @param groups groups recorded in the metadata group
+ * @param nodes all cluster nodes in ascending id order, including draining ones
+ * @param drains active drains
+ * @param replicas replication factor, or {@link #EVERY_NODE}
+ * @param silent nodes that are currently unreachable
+ * @param special specs of the nodes that have a zone or a custom weight, by node id
  */
 public record PlacementPlan(
         List<GroupReplicas> groups,
@@ -41,10 +43,10 @@ public record PlacementPlan(
         int replicas,
         List<Integer> silent,
         Map<Integer, NodeSpec> special) {
-    /** Every node holds a replica of every group, up to the most voters that a group can have. */
+    /** Replication factor that places every group on every node, up to {@link ReplicaTable#MAX_VOTERS}. */
     public static final int EVERY_NODE = 0;
 
-    /** Groups that move at a time: so many, or one out of so many. */
+    /** Concurrency limit for small clusters. Larger clusters allow one move per {@link #ONE_OUT_OF} groups. */
     private static final int AT_A_TIME = 4;
 
     private static final int ONE_OUT_OF = 20;
@@ -58,15 +60,17 @@ public record PlacementPlan(
     }
 
     /**
-     * A group whose replicas should stand elsewhere.
+     * A proposed change to a group's desired voters.
      *
-     * @param groupId       of the group
-     * @param expectedIndex version of its members that was looked at
-     * @param nodes         where they should stand
+     * @param groupId group id
+     * @param expectedIndex configuration index on which the proposal is based
+     * @param nodes new desired voters
      */
     public record Want(int groupId, long expectedIndex, List<Integer> nodes) {}
 
-    /** Returns the nodes that may hold replicas: not one that was added and never started. */
+    /**
+     * Returns the nodes that may hold replicas. Excludes draining nodes, and unreachable nodes that vote in no group.
+     */
     public List<Integer> placeable() {
         List<Integer> stay = new ArrayList<>(nodes);
         drains.forEach(drain -> stay.remove(Integer.valueOf(drain.nodeId())));
@@ -74,13 +78,13 @@ public record PlacementPlan(
         return stay;
     }
 
-    /** Before its leader was heard of, a group votes where it was formed. */
+    /** Until a bootstrapped group reports its membership, its initial members are assumed to be its voters. */
     private static boolean votes(GroupReplicas group, int nodeId) {
         boolean isFormed = group.isReported() || group.phase() == GroupPhase.FORMING;
         return (isFormed ? group.voters() : group.wanted()).contains(nodeId);
     }
 
-    /** Whether a group would wait for a node that is silent and holds nothing of it. */
+    /** Returns whether assigning the group to this node would stall until the node recovers. */
     private boolean isAwaited(GroupReplicas group, int nodeId) {
         return silent.contains(nodeId) && !votes(group, nodeId);
     }
@@ -89,7 +93,7 @@ public record PlacementPlan(
         return group.wanted().stream().anyMatch(node -> isAwaited(group, node));
     }
 
-    /** Returns what should change now. */
+    /** Returns the assignments to propose now. */
     public List<Want> next() {
         List<Integer> placeable = placeable();
         List<Want> wants = new ArrayList<>();
@@ -115,7 +119,7 @@ public record PlacementPlan(
         return wants;
     }
 
-    /** Returns how many of the nodes stand in the zone of another one. */
+    /** Counts the selected nodes that are in the same zone as {@code nodeId}. */
     private long sharing(List<Integer> chosen, int nodeId) {
         String zone = spec(nodeId).zone();
         return zone.isEmpty()
@@ -123,7 +127,7 @@ public record PlacementPlan(
                 : chosen.stream().filter(node -> zone.equals(spec(node).zone())).count();
     }
 
-    /** Returns the nodes for a new group at home on a node: that one, and of other zones first those that hold least. */
+    /** Selects the members of a new group: the home node, then others by zone diversity and lowest replica count. */
     public List<Integer> forNewGroup(int home) {
         List<Integer> others = placeable();
         others.remove(Integer.valueOf(home));
@@ -133,7 +137,10 @@ public record PlacementPlan(
         return chosen.stream().sorted().toList();
     }
 
-    /** Chooses among others until there are enough: some of them first, then those of other zones, then those that hold least. */
+    /**
+     * Adds candidates up to the given count, ranked by explicit preference, zone diversity, then replicas per unit of
+     * weight.
+     */
     private void fill(List<Integer> chosen, List<Integer> others, int most, List<Integer> first) {
         while (chosen.size() < most && !others.isEmpty()) {
             Integer next = Collections.min(
@@ -146,7 +153,10 @@ public record PlacementPlan(
         }
     }
 
-    /** What was planned for nodes that are silent stays where it is, or goes to others, or waits until they are heard. */
+    /**
+     * Substitutes reachable nodes for unreachable new targets, preferring the current assignment. Returns fewer nodes
+     * if there are not enough substitutes.
+     */
     private List<Integer> withoutSilent(GroupReplicas group, List<Integer> planned, List<Integer> placeable) {
         List<Integer> chosen = new ArrayList<>(planned);
         chosen.removeIf(node -> isAwaited(group, node));
@@ -170,7 +180,7 @@ public record PlacementPlan(
         return Math.min(wish, ReplicaTable.MAX_VOTERS);
     }
 
-    /** Returns the groups that would have fewer replicas than they should without a node that is to be emptied as well. */
+    /** Returns the groups that would be under-replicated if this node were also drained. */
     public List<Integer> groupsWithoutPlace(int nodeId) {
         List<Integer> placeable = placeable();
         placeable.remove(Integer.valueOf(nodeId));
@@ -216,7 +226,7 @@ public record PlacementPlan(
         return targets;
     }
 
-    /** A group that owns nothing stays with those of its voters that stay: a single one could take it along when it dies. */
+    /** A parked group keeps all its eligible voters, because with one replica a single failure would lose the group. */
     private static List<Integer> keepers(GroupReplicas group, List<Integer> placeable) {
         List<Integer> stay = group.voters().stream().filter(placeable::contains).toList();
         return stay.isEmpty() ? List.of(placeable.getFirst()) : stay;
@@ -237,7 +247,10 @@ public record PlacementPlan(
         return plan.after();
     }
 
-    /** Of a group with more replicas than it should have, those stay that may; the node that takes a drained one's is put in for it. */
+    /**
+     * Builds the planner's input: keeps eligible nodes up to the replication factor and substitutes explicit drain
+     * targets for draining nodes.
+     */
     private Placement placement(List<GroupReplicas> inUse, List<Integer> mayHold, int replicationFactor) {
         int[] slots = new int[inUse.size() * replicationFactor];
         Arrays.fill(slots, Placement.VACANT);

@@ -4,20 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which replica of a group moves next, from the nodes that should vote and those that do: whoever comes takes the place of whoever
- * leaves.
+ * Selects a group's next replica move by comparing desired and actual voters. An addition and a removal are paired
+ * into a replacement.
  *
- * <p>It keeps nothing, so another leader of the group goes on at any step, and a goal that changes half way is followed from where the
- * group is. Pure; any thread.
+ * <p>Stateless and thread-safe, so a new leader can resume at any step and the desired voters can change during a
+ * move.
  */
 public final class ReplicaGoal {
     private ReplicaGoal() {}
 
     /**
-     * Returns the move that is next, or null if the members are those that are wanted.
+     * Returns the next move, or null if the membership has converged.
      *
-     * @param wanted  nodes that should vote
-     * @param members as the group's leader knows them
+     * @param wanted nodes that should be voters
+     * @param members membership reported by the group's leader
      */
     public static @Nullable ReplicaMove next(int groupId, List<Integer> wanted, GroupMembers members) {
         int to = first(wanted, members.voters());
@@ -28,7 +28,6 @@ public final class ReplicaGoal {
         return to == from ? null : new ReplicaMove(groupId, from, to);
     }
 
-    /** The first node that is not among the others. */
     private static int first(List<Integer> nodes, List<Integer> others) {
         for (int node : nodes) {
             if (!others.contains(node)) {

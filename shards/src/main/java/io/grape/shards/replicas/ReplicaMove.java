@@ -1,19 +1,19 @@
 package io.grape.shards.replicas;
 
 /**
- * A replica of a group is to leave one node and to stand on another.
+ * Adds, removes or relocates one replica of a group.
  *
- * @param groupId of the group
- * @param from    node that it leaves, or {@link #NOBODY} when a replica is added
- * @param to      node that it comes to, or {@link #NOBODY} when one is only taken away
+ * @param groupId group id
+ * @param from source node, or {@link #NOBODY} to add a replica
+ * @param to destination node, or {@link #NOBODY} to remove a replica
  */
 public record ReplicaMove(int groupId, int from, int to) {
-    /** No node. */
+    /** Marks an absent source or destination. */
     public static final int NOBODY = -1;
 
     public ReplicaMove {
         if (from == to) {
-            throw new IllegalArgumentException("group " + groupId + " would move from node " + from + " to itself");
+            throw new IllegalArgumentException("cannot move a replica of group " + groupId + " from node " + from + " to itself");
         }
     }
 }

@@ -4,27 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Says what a replica move waits for, from the group's members alone.
+ * Derives the next step of a replica move from the group's current membership.
  *
- * <p>At no moment does the group have fewer voters than before: the old replica votes until the new one does, and the joint
- * configuration that changes both at once is Raft's own affair (paper, section 6). A group with a single voter takes the new one
- * in beside it first, because its leader has nobody else to hand over to.
+ * <p>A replacement never reduces the number of voters: the new replica catches up as a learner and is then swapped in
+ * through joint consensus (Raft paper, section 6). A single-voter group promotes the new replica first, so that the
+ * leader has a transfer target.
  *
- * <p>Pure; any thread.
+ * <p>Stateless and thread-safe.
  */
 public final class ReplicaMover {
     private ReplicaMover() {}
 
     /**
-     * Names the next step.
+     * Returns the next step of a move.
      *
-     * @param move    what is wanted
-     * @param members what the leader says
-     * @param giveUp  whether somebody wants it ended; heeded as long as the new replica does not vote
+     * @param move the move to perform
+     * @param members membership reported by the leader
+     * @param giveUp whether to abort the move; ignored once the new replica is a voter
      */
     public static ReplicaStep next(ReplicaMove move, GroupMembers members, boolean giveUp) {
         if (members.isChanging()) {
-            return new ReplicaStep.Wait("a change of the members is under way");
+            return new ReplicaStep.Wait("a membership change is in progress");
         }
         boolean comes = move.to() != ReplicaMove.NOBODY;
         if (comes && !members.voters().contains(move.to())) {
@@ -53,7 +53,7 @@ public final class ReplicaMover {
             return change(members, members.voters(), with(members.learners(), move.to()));
         }
         if (!members.caughtUp().contains(move.to())) {
-            return new ReplicaStep.Wait("node " + move.to() + " catches up");
+            return new ReplicaStep.Wait("node " + move.to() + " is catching up");
         }
         boolean replaces = members.voters().contains(move.from());
         boolean isAlone = members.voters().size() == 1;
@@ -66,7 +66,7 @@ public final class ReplicaMover {
 
     private static ReplicaStep letGo(ReplicaMove move, GroupMembers members) {
         if (members.voters().size() == 1) {
-            return new ReplicaStep.Wait("node " + move.from() + " is the only voter: another one must come first");
+            return new ReplicaStep.Wait("node " + move.from() + " is the only voter; add another voter first");
         }
         if (members.leader() == move.from()) {
             boolean toNew = members.voters().contains(move.to());

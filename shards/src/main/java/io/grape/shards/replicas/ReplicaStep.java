@@ -2,14 +2,14 @@ package io.grape.shards.replicas;
 
 import java.util.List;
 
-/** What a replica move waits for. */
+/** The next action in a replica move. */
 public sealed interface ReplicaStep {
     /**
-     * Ask the leader to change the members, if they are still those that were looked at.
+     * Proposes a membership change, provided the configuration has not changed since it was read.
      *
-     * @param expectedConfigurationIndex of {@link GroupMembers}; with another one the request must be refused
-     * @param voters                     from then on
-     * @param learners                   from then on
+     * @param expectedConfigurationIndex index from {@link GroupMembers}; the leader must reject a mismatch
+     * @param voters new voters
+     * @param learners new learners
      */
     record Change(long expectedConfigurationIndex, List<Integer> voters, List<Integer> learners)
             implements ReplicaStep {
@@ -20,31 +20,31 @@ public sealed interface ReplicaStep {
     }
 
     /**
-     * Ask the leader to hand over, so that no leader is ever removed while it leads.
+     * Transfers leadership, so that a node is never removed while it is the leader.
      *
-     * @param expectedConfigurationIndex of {@link GroupMembers}
-     * @param to                         a voter
+     * @param expectedConfigurationIndex index from {@link GroupMembers}
+     * @param to voter that should become the leader
      */
     record Transfer(long expectedConfigurationIndex, int to) implements ReplicaStep {}
 
     /**
-     * The node is no member any more and deletes its files of the group.
+     * Deletes the group's files on a former member.
      *
-     * @param node that was left
+     * @param node id of the removed node
      */
     record Release(int node) implements ReplicaStep {}
 
     /**
-     * Look again later.
+     * No action is possible yet; poll again later.
      *
-     * @param why for people
+     * @param why human-readable explanation
      */
     record Wait(String why) implements ReplicaStep {}
 
     /**
-     * Nothing is left to do.
+     * The move has ended.
      *
-     * @param moved whether the replica stands where it should; false after giving up
+     * @param moved true if it completed, false if it was aborted
      */
     record Done(boolean moved) implements ReplicaStep {}
 }

@@ -12,27 +12,27 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group 0's record of where the replicas of the data groups stand and should stand. Part of its replicated state: it is changed by
- * committed commands alone, and a command that does not apply changes nothing.
+ * The desired and reported replica placement of all data groups, stored in the metadata group's replicated state.
+ * Only committed commands modify the table, and a command whose preconditions do not hold is ignored.
  *
- * <p>Each command about a group names the version of the group's members that its proposer saw; if the group's leader has reported
- * another one since, the command is void.
+ * <p>Assignments use optimistic concurrency control: a command carries the configuration index that its proposer
+ * read, and is ignored if the group's leader has since reported a different one.
  *
  * <pre>
- * Replicas v2, little-endian; v1 had no nodes that were asked before
+ * Replicas v2, little-endian; v1 lacks formerTargets
  * offset  size  field    meaning
  *      0     4  version  2
- *      4     4  groups   number, by ascending id
- *      +     *  group    int groupId, int home, int phase, int pinned, long configurationIndex,
- *                        then wanted, voters, learners and asked: int count, int nodeId for each
- *      +     4  drains   number, by ascending node
- *      +    12  drain    int nodeId, int to, int automatic
+ *      4     4  groups   number of groups, which follow in ascending id order
+ *      +     *  group    int groupId, int homeNodeId, int phase, int pinned, long configurationIndex, then
+ *                        desiredVoters, voters, learners and formerTargets, each as int count and int node ids
+ *      +     4  drains   number of drains, which follow in ascending node id order
+ *      +    12  drain    int nodeId, int targetNodeId, int automatic
  * </pre>
  *
- * <p>Thread: the apply agent's.
+ * <p>Confined to the apply thread.
  */
 public final class ReplicaTable {
-    /** Most voters of a group. */
+    /** Maximum number of voters in a group. */
     public static final int MAX_VOTERS = 9;
 
     private static final int VERSION = 2;
@@ -42,12 +42,12 @@ public final class ReplicaTable {
     private final TreeMap<Integer, GroupReplicas> groups = new TreeMap<>();
     private final TreeMap<Integer, Drain> drains = new TreeMap<>();
 
-    /** Begins with the groups of a table, each at home on one of its members in turn. */
+    /** Creates a table of the shard table's data groups, with home nodes assigned round-robin. */
     public ReplicaTable(ShardTable first) {
         reset(first);
     }
 
-    /** Forgets everything but the groups of a table and their members. */
+    /** Discards all state and reinitializes from the groups of a shard table. */
     public void reset(ShardTable table) {
         groups.clear();
         drains.clear();
@@ -64,28 +64,28 @@ public final class ReplicaTable {
         groups.put(group.groupId(), group);
     }
 
-    /** Returns a group, or null if there is none of this id. */
+    /** Returns the group with this id, or null if it does not exist. */
     public @Nullable GroupReplicas of(int groupId) {
         return groups.get(groupId);
     }
 
-    /** Returns all groups by ascending id. */
+    /** Returns all groups in ascending id order. */
     public List<GroupReplicas> groups() {
         return List.copyOf(groups.values());
     }
 
-    /** Returns the nodes that are emptied, by ascending id. */
+    /** Returns the active drains in ascending node id order. */
     public List<Drain> drains() {
         return List.copyOf(drains.values());
     }
 
     /**
-     * Says where the replicas of a group should stand.
+     * Sets a group's desired voters.
      *
-     * @param expectedIndex version of the members that was looked at
-     * @param nodes         1 to {@link #MAX_VOTERS}, each once
-     * @param pinned        whether a person wants it so
-     * @return false if it does not apply or changes nothing
+     * @param expectedIndex configuration index that the proposer read
+     * @param nodes 1 to {@link #MAX_VOTERS} distinct node ids
+     * @param pinned whether an operator requested this placement
+     * @return whether the table changed
      */
     public boolean want(int groupId, long expectedIndex, List<Integer> nodes, boolean pinned) {
         GroupReplicas group = existing(groupId);
@@ -105,10 +105,11 @@ public final class ReplicaTable {
     }
 
     /**
-     * A leader says who its members are. A group that was forming serves from the moment its wanted nodes vote.
+     * Records the membership reported by a group's leader. A forming group starts serving once its membership
+     * converges.
      *
-     * @param index version of the members; an older one changes nothing
-     * @return whether anything changed
+     * @param index configuration index; the report is ignored unless it exceeds the recorded one
+     * @return whether the table changed
      */
     public boolean report(int groupId, long index, List<Integer> voters, List<Integer> learners) {
         GroupReplicas group = existing(groupId);
@@ -122,7 +123,7 @@ public final class ReplicaTable {
         return group.phase() == GroupPhase.FORMING && group.isSettled() ? group.in(GroupPhase.SERVING) : group;
     }
 
-    /** Begins to empty a node; again with another target changes the target. What a person asked for stays. */
+    /** Starts a drain or changes its target. An automatic drain never overrides a manual one. */
     public boolean drain(Drain drain) {
         boolean isVoid = drain.nodeId() == drain.to() || (drain.isAutomatic() && isAskedFor(drain.nodeId()));
         return !isVoid && !drain.equals(drains.put(drain.nodeId(), drain));
@@ -133,21 +134,21 @@ public final class ReplicaTable {
         return drain != null && !drain.isAutomatic();
     }
 
-    /** The node may hold replicas again. */
+    /** Cancels a drain, making the node eligible for replicas again. */
     public boolean cancelDrain(int nodeId) {
         return drains.remove(nodeId) != null;
     }
 
-    /** A node that was emptied because it was not heard is heard again. */
+    /** Cancels the automatic drain of a node that is reachable again. A manual drain is unaffected. */
     public boolean endAutomaticDrain(int nodeId) {
         return !isAskedFor(nodeId) && cancelDrain(nodeId);
     }
 
     /**
-     * Makes a group for a node: the next number, or one that was parked.
+     * Creates a group with the next unused id, or reuses a parked group.
      *
-     * @param nodes that are to vote, the home among them
-     * @return false if it does not apply
+     * @param nodes desired voters, which must include the home node
+     * @return false if the command was ignored
      */
     public boolean create(int groupId, int home, List<Integer> nodes) {
         if (!nodes.contains(home) || !areMembers(nodes)) {
@@ -164,21 +165,22 @@ public final class ReplicaTable {
         return isNext;
     }
 
-    /** The group's shards are to go to other groups, of which one at least must serve. */
+    /** Marks a group as retiring so that its shards migrate away. At least one other group must be serving. */
     public boolean retire(int groupId) {
         boolean hasOthers = groups.values().stream()
                 .anyMatch(other -> other.groupId() != groupId && other.phase() == GroupPhase.SERVING);
         return hasOthers && change(groupId, GroupPhase.SERVING, GroupPhase.RETIRING);
     }
 
-    /** A group that was retiring stays. */
+    /** Returns a retiring group to the serving phase. */
     public boolean resume(int groupId) {
         return change(groupId, GroupPhase.RETIRING, GroupPhase.SERVING);
     }
 
     /**
-     * A group that owns nothing leaves the table. Whoever calls this has looked at the table and the migrations. One that nobody was heard
-     * of is not parked: it is not known whether it was founded, so its number could not be used again.
+     * Parks a group for later reuse. The caller must check that it owns no shards and has no active migrations. A
+     * group that has never reported cannot be parked: whether it was bootstrapped is unknown, so reusing its id is
+     * unsafe.
      */
     public boolean park(int groupId) {
         GroupReplicas group = groups.get(groupId);
@@ -189,10 +191,10 @@ public final class ReplicaTable {
     }
 
     /**
-     * A group that owns nothing is lost: too few of its replicas are left, or it is not known whether there is one.
+     * Marks a forming or parked group as lost because it has no quorum or may never have been bootstrapped.
      *
-     * @param expectedIndex version of the members that was looked at
-     * @return false if it does not apply
+     * @param expectedIndex configuration index that the proposer read
+     * @return false if the command was ignored
      */
     public boolean giveUp(int groupId, long expectedIndex) {
         GroupReplicas group = groups.get(groupId);
@@ -212,7 +214,7 @@ public final class ReplicaTable {
         return !after.equals(before);
     }
 
-    /** Returns the record as bytes; equal ones give equal bytes. */
+    /** Serializes the table deterministically. */
     public byte[] encode() {
         Out out = new Out();
         out.putInt(VERSION).putInt(groups.size());
@@ -235,15 +237,15 @@ public final class ReplicaTable {
     }
 
     /**
-     * Takes what {@link #encode} wrote in place of what there is.
+     * Replaces the contents with state written by {@link #encode}.
      *
-     * @param in little-endian, at the first byte; afterwards behind the last one
-     * @throws IllegalArgumentException if it is of another version or shape
+     * @param in little-endian buffer; its position is advanced past the table
+     * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public void decode(ByteBuffer in) {
         int version = in.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_ASKED) {
-            throw new IllegalArgumentException("replicas of version " + version + ", this one reads " + VERSION);
+            throw new IllegalArgumentException("unsupported replica table format version " + version + ", expected " + VERSION);
         }
         List<GroupReplicas> readGroups = new ArrayList<>();
         int groupCount = count(in);
@@ -278,7 +280,7 @@ public final class ReplicaTable {
     private static int count(ByteBuffer in) {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / Integer.BYTES) {
-            throw new IllegalArgumentException(count + " entries in " + in.remaining() + " bytes of replicas");
+            throw new IllegalArgumentException("replica table is corrupt: it declares " + count + " entries, but " + in.remaining() + " bytes remain");
         }
         return count;
     }
@@ -292,7 +294,7 @@ public final class ReplicaTable {
         return nodes;
     }
 
-    /** Writes one value after the other. */
+    /** Appends little-endian values to a growable buffer. */
     private static final class Out {
         private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
         private int at;

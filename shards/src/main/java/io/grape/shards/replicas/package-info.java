@@ -1,14 +1,14 @@
 /**
- * Moving a group's replica from one node to another: learner, snapshot, caught up, joint change, leave, remove.
+ * Plans the placement of Raft group replicas and the membership changes that move them between nodes.
  *
  * <pre>
- *   to:    nobody -- learner ---- catches up ---- voter --------------------
- *   from:  voter, perhaps leader -- follower ---- no member -- its files are deleted
+ *   destination:  non-member -> learner -> caught up -> voter
+ *   source:       voter (transfers leadership first) -> non-member -> files deleted
  * </pre>
  *
- * <p>Pure functions over what a group's leader says of its members; there is one actor a group, and it keeps nothing, so another one
- * can go on at any step. Raft itself is asked by whoever calls this, with the index of the configuration that was looked at: a
- * change made in between turns the request away.
+ * <p>{@link io.grape.shards.replicas.ReplicaMover} derives each step from the membership that the leader reports, so
+ * a new leader can resume a move at any point. The caller submits the step to Raft with the configuration index it
+ * was derived from, and the request is rejected if the configuration has changed since.
  */
 @NullMarked
 package io.grape.shards.replicas;

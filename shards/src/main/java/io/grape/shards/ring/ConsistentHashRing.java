@@ -9,23 +9,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A ring of virtual nodes: each node stands at {@value #VIRTUAL_NODES} x weight places, and a shard prefers the nodes in the
- * order in which it meets them clockwise from its own place.
+ * A consistent hash ring with {@value #VIRTUAL_NODES} virtual nodes per unit of weight. A shard's preference list
+ * consists of the distinct nodes found clockwise from the shard's token.
  *
- * <p>Karger et al., "Consistent Hashing and Random Trees" (1997). When a node joins, a shard's order changes only by the
- * new node's insertion, so what moves, moves to the new node. Places are XXH64 values compared as unsigned numbers; equal
- * places, which are next to impossible, go to the lower node id.
+ * <p>See Karger et al., "Consistent Hashing and Random Trees" (1997). Adding a node inserts it into each preference
+ * list without reordering the others, so data moves only to the new node. Tokens are XXH64 hashes compared as
+ * unsigned values, with ties ordered by node id.
  *
- * <p>Immutable; any thread. Building takes O(V log V) for V virtual nodes, a preference a binary search and a short walk.
+ * <p>Immutable. Construction takes O(V log V) for V virtual nodes; a lookup is a binary search and a short scan.
  */
 public final class ConsistentHashRing {
-    /** Places of a node of weight 1. */
+    /** Number of virtual nodes for a node of weight 1. */
     public static final int VIRTUAL_NODES = 256;
 
-    /** Largest weight; bounds the memory of a ring. */
+    /** Maximum node weight, which bounds the ring's memory use. */
     public static final double MAX_WEIGHT = 100;
 
-    /** Sets apart the places of shards from those of nodes. */
+    /** Hash prefix that separates shard tokens from node tokens. */
     private static final long SHARD_DOMAIN = -1;
 
     private final long[] places;
@@ -48,7 +48,7 @@ public final class ConsistentHashRing {
         for (Map.Entry<Integer, Double> node : weights.entrySet()) {
             int count = virtualNodes(node.getKey(), node.getValue());
             for (int i = 0; i < count; i++) {
-                // Flipping the sign bit makes the signed order that of unsigned values.
+                // Flip the sign bit so that signed comparison gives unsigned order.
                 sorted.add(new Place(RingHash.hash(node.getKey(), i) ^ Long.MIN_VALUE, node.getKey()));
             }
         }
@@ -68,10 +68,10 @@ public final class ConsistentHashRing {
     }
 
     /**
-     * Returns the first nodes that a shard prefers, most preferred first.
+     * Returns a shard's preference list, most preferred node first.
      *
-     * @param shard any number that names the shard (or the group, where groups are placed)
-     * @param limit at most so many; fewer when the ring has fewer nodes
+     * @param shard shard number, or group id when placing groups
+     * @param limit maximum number of nodes to return
      */
     public int[] preference(int shard, int limit) {
         int wanted = Math.min(limit, nodeCount);
@@ -105,9 +105,9 @@ public final class ConsistentHashRing {
     }
 
     /**
-     * Returns the places of a node.
+     * Returns the number of virtual nodes for a weight.
      *
-     * @throws GrapeException INVALID_CONFIGURATION if its weight is out of range
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the weight is out of range
      */
     public static int virtualNodes(int nodeId, double weight) {
         if (!(weight > 0 && weight <= MAX_WEIGHT)) {
@@ -118,6 +118,6 @@ public final class ConsistentHashRing {
         return Math.max(1, (int) Math.round(VIRTUAL_NODES * weight));
     }
 
-    /** One virtual node; the value is the unsigned hash with its sign bit flipped. */
+    /** A position on the ring. The token is the unsigned hash with its sign bit flipped. */
     private record Place(long value, int nodeId) {}
 }

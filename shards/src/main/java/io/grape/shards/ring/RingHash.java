@@ -1,10 +1,10 @@
 package io.grape.shards.ring;
 
 /**
- * XXH64 of two 64-bit words with the ring's own seed, so that the places of nodes are independent of the shards of points.
+ * XXH64 specialized for two little-endian 64-bit words. A dedicated seed makes ring tokens independent of the
+ * point-to-shard hash.
  *
- * <p>Input: 16 bytes, the first word and then the second, each little-endian; the xxHash specification with the length 16
- * put in. Frozen like the shard hash: nodes of different builds must agree on the ring.
+ * <p>The output must never change, because nodes running different builds must compute the same ring.
  */
 final class RingHash {
     /** ASCII "GRAPERNG", read as a little-endian number. */

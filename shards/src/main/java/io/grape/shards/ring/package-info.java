@@ -1,8 +1,8 @@
 /**
- * The consistent-hash ring: which nodes a shard would like to live on, in which order.
+ * A consistent hash ring that ranks nodes by preference for each shard or group.
  *
- * <p>Called by whoever places shards, on any thread; nothing here is on a request's path. The ring knows node ids and
- * weights, and nothing of how many shards a node may hold: the exact quotas are the table's part.
+ * <p>The ring is immutable and is used for planning, not for routing requests. It considers only node ids and
+ * weights; {@code io.grape.shards.table} enforces quotas.
  */
 @NullMarked
 package io.grape.shards.ring;

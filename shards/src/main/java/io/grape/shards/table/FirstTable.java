@@ -9,27 +9,28 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The table that a cluster is formed with: the shards dealt out in turn to the data groups 1 to G, all of them on all nodes,
- * and group 0 without shards.
+ * Builds the shard table for a new cluster. Shards are assigned round-robin to the data groups, and every group is
+ * replicated on all initial members. The metadata group owns no shards.
  *
- * <p>Who owns which shard is a function of S and G alone, so that every node derives the same without asking. Pure.
+ * <p>Ownership depends only on the shard and group counts, so all nodes derive the same assignment without
+ * coordination.
  */
 public final class FirstTable {
     private FirstTable() {}
 
     /**
-     * Makes the table.
+     * Creates the table.
      *
-     * @param shardCount a power of two
-     * @param groupCount data groups, 1 to the number of shards
-     * @param members    nodes that hold every group
+     * @param shardCount number of shards, a power of two
+     * @param groupCount number of data groups, from 1 to {@code shardCount}
+     * @param members node ids of the initial cluster members
      */
     public static ShardTable of(int shardCount, int groupCount, List<Integer> members) {
         ShardTable.requireShardCount(shardCount);
         if (groupCount < 1 || groupCount > shardCount) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the number of groups must be 1 to the number of shards, " + shardCount + ", not " + groupCount);
+                    "the number of groups must be between 1 and the number of shards (" + shardCount + "), but was " + groupCount);
         }
         List<ShardGroup> groups = new ArrayList<>();
         for (int group = 0; group <= groupCount; group++) {

@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Chooses leaders among the replicas so that each node leads its share, with few transfers.
+ * Balances leaders across nodes in proportion to weight, using few transfers and moving no data.
  *
- * <p>A unit may be led by any node that holds it, so leadership is a flow from units to nodes: while a node leads more than
- * its quota, a shortest chain of transfers is looked for that ends at a node that leads less (an augmenting path), and
- * applied. Each chain takes one unit from the first and gives one to the last. Transfers move no data.
+ * <p>Any replica can lead its unit, so this is a flow problem. The balancer repeatedly applies a shortest augmenting
+ * path of transfers from a node above its quota to a node below it. Leader counts of intermediate nodes are
+ * unchanged.
  */
 public final class LeaderBalance {
     private final Topology topology;
@@ -39,8 +39,8 @@ public final class LeaderBalance {
     }
 
     /**
-     * Returns the same replicas with balanced leaders. A slot that holds a node which the topology does not know is vacant
-     * in the result.
+     * Returns a placement with the same replicas and balanced leaders. Slots of nodes outside the topology become
+     * vacant.
      */
     public static Placement balanced(Topology topology, Placement placement) {
         LeaderBalance balance = new LeaderBalance(topology, placement);
@@ -53,7 +53,7 @@ public final class LeaderBalance {
         return new Placement(placement.replicationFactor(), ids);
     }
 
-    /** Gives a unit whose first slot is vacant the first replica that it has as its leader. */
+    /** Moves the unit's first replica into the leader slot if that slot is vacant. */
     private void seatALeader(int unit) {
         int first = unit * replicationFactor;
         for (int slot = 1; slots[first] < 0 && slot < replicationFactor; slot++) {
@@ -61,7 +61,7 @@ public final class LeaderBalance {
         }
     }
 
-    /** Finds and applies one chain of transfers; false when there is none. */
+    /** Finds and applies one augmenting path. Returns false if none exists. */
     private boolean augment() {
         int[] unitTo = new int[topology.size()];
         boolean[] reached = new boolean[topology.size()];

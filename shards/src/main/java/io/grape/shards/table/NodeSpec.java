@@ -4,22 +4,22 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * A node as placement sees it.
+ * The attributes of a node that affect placement.
  *
- * @param nodeId 0 or above
- * @param weight relative capacity; above 0
- * @param zone   what may fail as a whole (a rack, a data centre); empty when the node shares its fate with no other
+ * @param nodeId non-negative node id
+ * @param weight relative capacity, greater than 0
+ * @param zone failure domain, such as a rack or data centre; empty if the node fails independently
  */
 public record NodeSpec(int nodeId, double weight, String zone) {
     public NodeSpec {
         if (nodeId < 0 || !(weight > 0) || Double.isInfinite(weight)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "node " + nodeId + " with weight " + weight + ": ids are 0 or above, weights above 0");
+                    "invalid node " + nodeId + " with weight " + weight + ": the id must be non-negative and the weight must be positive and finite");
         }
     }
 
-    /** A node of weight 1 without a zone. */
+    /** Returns a spec with weight 1 and no zone. */
     public static NodeSpec of(int nodeId) {
         return new NodeSpec(nodeId, 1, "");
     }

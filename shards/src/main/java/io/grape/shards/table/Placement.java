@@ -3,30 +3,32 @@ package io.grape.shards.table;
 import java.util.Arrays;
 
 /**
- * Which nodes hold each unit, and which of them leads it. Immutable; any thread.
+ * An immutable assignment of replicas and leaders to nodes. Each unit (shard or group) has one slot per replica:
  *
  * <pre>
- * slot (unit, 0)       node id of the leader
- * slot (unit, 1..RF-1) node ids of the other replicas, in no order
+ * slot 0        node id of the leader
+ * slot 1..RF-1  node ids of the followers, in any order
  * </pre>
  *
- * A slot is {@link #VACANT} where there is no node to hold the replica, or none was found yet.
+ * <p>A slot is {@link #VACANT} if no node is available or none has been assigned yet.
  */
 public final class Placement {
-    /** No node. */
+    /** Marks a slot with no assigned node. */
     public static final int VACANT = -1;
 
     private final int replicationFactor;
     private final int[] slots;
 
     /**
-     * @param replicationFactor slots of a unit
-     * @param slots             units x replicationFactor node ids, unit after unit; copied
+     * Creates a placement from a copy of {@code slots}.
+     *
+     * @param replicationFactor number of slots per unit
+     * @param slots node ids in row-major order, one row per unit
      */
     public Placement(int replicationFactor, int[] slots) {
         if (replicationFactor < 1 || slots.length % replicationFactor != 0) {
             throw new IllegalArgumentException(
-                    slots.length + " slots for a replication factor of " + replicationFactor);
+                    "slot count " + slots.length + " is invalid for replication factor " + replicationFactor);
         }
         this.replicationFactor = replicationFactor;
         this.slots = slots.clone();
@@ -37,7 +39,7 @@ public final class Placement {
         return slots.length / replicationFactor;
     }
 
-    /** Returns the number of slots of a unit. */
+    /** Returns the number of slots per unit. */
     public int replicationFactor() {
         return replicationFactor;
     }
@@ -52,7 +54,7 @@ public final class Placement {
         return node(unit, 0);
     }
 
-    /** Returns whether a node holds a unit. */
+    /** Returns whether a node has a replica of a unit. */
     public boolean holds(int unit, int nodeId) {
         for (int slot = 0; slot < replicationFactor; slot++) {
             if (node(unit, slot) == nodeId) {
@@ -62,7 +64,7 @@ public final class Placement {
         return false;
     }
 
-    /** Returns a copy of all slots, unit after unit. */
+    /** Returns a copy of the slots in row-major order. */
     public int[] slots() {
         return slots.clone();
     }

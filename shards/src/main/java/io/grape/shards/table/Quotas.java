@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * How many units each taker gets: shares by weight, rounded to whole numbers that add up to the total.
+ * Apportions units among weighted recipients by the largest remainder method.
  *
- * <p>Every quota is its share rounded down or up (the largest remainder method), so no division into whole units deviates
- * less. Where remainders are equal, as they are between nodes of equal weight, the one that holds more now gets the unit
- * more: rounding then never moves anything. A taker's quota is never above its cap; what it cannot take goes to the others
- * by their weights.
+ * <p>Each quota is the exact share rounded up or down, which minimizes deviation. Ties go to the recipient that
+ * currently holds more, so rounding alone never causes a move. Any share above a recipient's cap is redistributed to
+ * the others by weight.
  */
 final class Quotas {
     private static final double EPSILON = 1e-9;
@@ -18,13 +17,13 @@ final class Quotas {
     private Quotas() {}
 
     /**
-     * Divides a total.
+     * Splits a total into integer quotas.
      *
-     * @param total   to divide; at most the sum of the caps
-     * @param weights of the takers, above 0
-     * @param caps    most that each may take
-     * @param held    what each holds now
-     * @return the quotas, in the order of the takers
+     * @param total number of units, at most the sum of the caps
+     * @param weights positive weight of each recipient
+     * @param caps maximum quota of each recipient
+     * @param held current count of each recipient, used to break ties
+     * @return the quota of each recipient
      */
     static int[] divide(int total, double[] weights, int[] caps, int[] held) {
         double[] shares = shares(total, weights, caps);
@@ -49,7 +48,7 @@ final class Quotas {
         return quotas;
     }
 
-    /** Shares by weight, where what is above a cap is shared among the others: raises the water until nothing overflows. */
+    /** Computes fractional shares by water-filling: excess over a cap is redistributed until no cap is exceeded. */
     static double[] shares(double total, double[] weights, int[] caps) {
         double[] shares = new double[weights.length];
         boolean[] full = new boolean[weights.length];

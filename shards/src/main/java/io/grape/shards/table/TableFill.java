@@ -3,13 +3,14 @@ package io.grape.shards.table;
 import java.util.Arrays;
 
 /**
- * Fills an empty table: every unit takes the nodes that the ring prefers for it, under quotas that end exactly full.
+ * Computes an initial placement that follows the hash ring's preferences while meeting node quotas exactly.
  *
- * <p>A ring alone deviates by 12 % at 1024 shards on 50 nodes however many virtual nodes it has; quotas alone forget the
- * ring, and with it the small movement when nodes come and go. So each unit walks the ring's order and takes the first
- * nodes that have room, except where the quotas force its hand: a node that still needs as many units as there are left
- * takes each of them, and so does a zone. With that rule a walk over all units never gets stuck, because node and zone
- * bounds are nested (a laminar family), and what is left always has a whole solution while each bound holds.
+ * <p>The ring limits movement when membership changes but is uneven on its own; quotas provide the balance. Each unit
+ * selects the first nodes in ring order that have quota left. A node or zone takes priority if it could not otherwise
+ * fill its quota from the remaining units.
+ *
+ * <p>This greedy pass always succeeds. Node and zone constraints are nested (a laminar family), so the remaining
+ * problem has an integral solution as long as each constraint holds.
  */
 public final class TableFill {
     private final Topology topology;
@@ -36,11 +37,11 @@ public final class TableFill {
     }
 
     /**
-     * Places every unit, with leaders as even as replicas.
+     * Places all units and balances their leaders.
      *
-     * @param topology          the nodes
-     * @param units             shards or groups to place
-     * @param replicationFactor replicas wanted of each; slots that the nodes cannot fill stay vacant
+     * @param topology eligible nodes
+     * @param units number of shards or groups to place
+     * @param replicationFactor replicas per unit; slots stay vacant if there are too few nodes
      */
     public static Placement fill(Topology topology, int units, int replicationFactor) {
         TableFill fill = new TableFill(topology, units, replicationFactor);
@@ -55,7 +56,7 @@ public final class TableFill {
         return LeaderBalance.balanced(topology, new Placement(replicationFactor, slots));
     }
 
-    /** Chooses the nodes of one unit into {@link #chosen}, in the order of the ring. */
+    /** Selects a unit's nodes and stores them in {@link #chosen}, in ring order. */
     private void choose(int unit) {
         int left = units - unit;
         int[] preferred = topology.ring().preference(unit, topology.size());
@@ -63,7 +64,7 @@ public final class TableFill {
         Arrays.fill(zoneTaken, 0);
         int count = 0;
         for (int node = 0; node < nodeRoom.length; node++) {
-            // Must be in every unit that is left.
+            // Select any node that needs every remaining unit to fill its quota.
             count += nodeRoom[node] == left ? take(node, taken) : 0;
         }
         for (int pass = 0; pass < 2; pass++) {
@@ -74,7 +75,7 @@ public final class TableFill {
             }
         }
         if (count != replicas) {
-            throw new IllegalStateException("unit " + unit + " found " + count + " of " + replicas + " nodes");
+            throw new IllegalStateException("cannot place unit " + unit + ": selected " + count + " nodes, expected " + replicas);
         }
         int next = 0;
         for (int nodeId : preferred) {
@@ -85,7 +86,7 @@ public final class TableFill {
         }
     }
 
-    /** Whether the zone could not place its room any more if this unit took none of it. */
+    /** Returns whether the zone needs a replica of the current unit to be able to fill its quota. */
     private boolean zoneIsBehind(int zone, int left) {
         return zoneRoom[zone] > zoneLimit * (left - 1);
     }

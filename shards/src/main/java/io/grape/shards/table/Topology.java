@@ -16,10 +16,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that may hold units, numbered from 0 by ascending id, with their zones and the ring over them.
+ * The nodes eligible for placement, with their zones and hash ring. Nodes are indexed from 0 in ascending id order.
  *
- * <p>A node without a zone is a zone of its own. Replicas of a unit are spread over zones as evenly as the zones allow:
- * with fewer zones than replicas a zone holds more than one, but never more than it must. Immutable; any thread.
+ * <p>A node without a zone forms its own zone. A unit's replicas are spread across zones as evenly as possible, and
+ * share a zone only if there are fewer zones than replicas.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Topology {
     private final List<NodeSpec> nodes;
@@ -27,7 +29,7 @@ public final class Topology {
     private final int[] zoneOf;
     private final int[] zoneSizes;
 
-    /** Made when it is first asked for: that takes milliseconds, and the choice of leaders, on a pipeline's thread, does without. */
+    /** Built lazily: construction takes milliseconds, and leader selection on the pipeline thread does not need it. */
     private volatile @Nullable ConsistentHashRing ring;
 
     private Topology(List<NodeSpec> nodes, int[] zoneOf, int[] zoneSizes) {
@@ -37,7 +39,7 @@ public final class Topology {
         this.zoneSizes = zoneSizes;
     }
 
-    /** Numbers the nodes. At least one node; no node id twice. */
+    /** Creates a topology from a non-empty list of nodes with distinct ids. */
     public static Topology of(List<NodeSpec> specs) {
         List<NodeSpec> nodes = new ArrayList<>(specs);
         nodes.sort(Comparator.comparingInt(NodeSpec::nodeId));
@@ -48,17 +50,17 @@ public final class Topology {
         for (int i = 0; i < zoneOf.length; i++) {
             NodeSpec node = nodes.get(i);
             if (!named.add(node.nodeId())) {
-                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "node " + node.nodeId() + " is named twice");
+                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "node " + node.nodeId() + " is listed twice");
             }
-            // The line break keeps a lone node apart from a zone that is called by a number.
+            // The newline prefix prevents a collision with a zone that has a numeric name.
             String zone = node.zone().isEmpty() ? "\n" + node.nodeId() : node.zone();
             zoneOf[i] = zones.computeIfAbsent(zone, name -> zones.size());
             sizes[zoneOf[i]]++;
         }
         if (nodes.isEmpty()) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "there is no node to place anything on");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "placement requires at least one node");
         }
-        // Refuses now what no ring takes.
+        // Validate the weights now, because the ring is built lazily.
         nodes.forEach(node -> ConsistentHashRing.virtualNodes(node.nodeId(), node.weight()));
         return new Topology(List.copyOf(nodes), zoneOf, Arrays.copyOf(sizes, zones.size()));
     }
@@ -68,12 +70,12 @@ public final class Topology {
         return nodeIds.length;
     }
 
-    /** Returns the nodes by ascending id. */
+    /** Returns the nodes in ascending id order. */
     public List<NodeSpec> nodes() {
         return nodes;
     }
 
-    /** Returns the ring over the nodes. */
+    /** Returns the hash ring, building it on first use. */
     public ConsistentHashRing ring() {
         ConsistentHashRing made = ring;
         if (made == null) {
@@ -83,17 +85,17 @@ public final class Topology {
         return made;
     }
 
-    /** Returns the id of a node by its number. */
+    /** Returns the id of the node at an index. */
     public int nodeId(int number) {
         return nodeIds[number];
     }
 
-    /** Returns the number of a node by its id, negative when it is not here. */
+    /** Returns a node's index, or a negative value if the node is not in this topology. */
     public int numberOf(int nodeId) {
         return Arrays.binarySearch(nodeIds, nodeId);
     }
 
-    /** Returns the zone of a node, both by number. */
+    /** Returns the zone index for a node index. */
     public int zoneOf(int number) {
         return zoneOf[number];
     }
@@ -103,12 +105,12 @@ public final class Topology {
         return zoneSizes.length;
     }
 
-    /** Returns how many replicas a unit can have here: the replication factor, or the nodes if they are fewer. */
+    /** Returns the replication factor, capped at the number of nodes. */
     public int replicas(int replicationFactor) {
         return Math.min(replicationFactor, size());
     }
 
-    /** Returns how many replicas of one unit a zone may hold: the least with which every replica finds a place. */
+    /** Returns the maximum replicas of one unit per zone: the smallest limit that allows all replicas to be placed. */
     public int zoneLimit(int replicationFactor) {
         int wanted = replicas(replicationFactor);
         int limit = 0;
@@ -123,7 +125,7 @@ public final class Topology {
         return limit;
     }
 
-    /** Returns each node's share of all replicas by weight, not rounded: what deviations are measured from. */
+    /** Returns each node's unrounded, weighted share of the replicas. Deviation is measured against these shares. */
     public double[] shares(int units, int replicationFactor) {
         int limit = zoneLimit(replicationFactor);
         double[] ofZones = Quotas.shares(units * replicas(replicationFactor), zoneWeights(), zoneCaps(units, limit));
@@ -139,9 +141,9 @@ public final class Topology {
     }
 
     /**
-     * Returns how many replicas each node is to hold: the shares, rounded first between zones and then within each.
+     * Returns each node's replica quota, apportioned first among zones and then within each zone.
      *
-     * @param held what each node holds now; decides who gets the unit more where remainders are equal
+     * @param held current replica count of each node, used to break rounding ties
      */
     public int[] quotas(int units, int replicationFactor, int[] held) {
         int limit = zoneLimit(replicationFactor);
@@ -164,10 +166,10 @@ public final class Topology {
     }
 
     /**
-     * Returns how many units each node is to lead.
+     * Returns each node's leader quota.
      *
-     * @param replicas how many units each node holds, and so the most it can lead
-     * @param led      how many it leads now
+     * @param replicas replica count of each node, which caps its quota
+     * @param led current leader count of each node
      */
     public int[] leaderQuotas(int units, int[] replicas, int[] led) {
         return Quotas.divide(units, weights(IntStream.range(0, size()).toArray()), replicas, led);

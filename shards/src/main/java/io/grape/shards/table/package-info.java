@@ -1,9 +1,9 @@
 /**
- * Which nodes hold which shard: exact quotas, and the first filling of the table from the ring's order under them.
+ * Placement primitives: topology, quotas, initial placement and leader balancing.
  *
- * <p>The same code places S shards on groups (one owner each) and G groups on nodes (RF replicas each); what is placed
- * is called a unit here. Pure functions and immutable values, for whoever plans; not on a request's path, no I/O, no
- * clock.
+ * <p>The same code assigns shards to groups (one owner each) and groups to nodes (several replicas each), so the item
+ * being placed is called a <em>unit</em>. The API consists of pure functions and immutable values, and is not used on
+ * the request path. Start with {@link io.grape.shards.table.Placement}.
  */
 @NullMarked
 package io.grape.shards.table;

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Two groups, the arbiter, and a network that loses, repeats, delays and reorders: a message that could once have been sent
- * can be delivered at any later time, any number of times, or never. Clients write to whichever group accepts it.
+ * Abstract model of shard migration with two data groups, the metadata group and an unreliable network. Once a
+ * message can be sent, it may be delivered at any later time, any number of times or never. Clients write to any
+ * group that accepts writes.
  */
 final class HandoffModel {
     static final int MIGRATIONS = 2;
@@ -19,9 +20,9 @@ final class HandoffModel {
         this.guards = guards;
     }
 
-    /** One group: its holding, the writes in its data and in its staging (bit n is write n + 1). */
+    /** A data group. {@code data} and {@code staged} are bit sets in which bit n represents write n + 1. */
     record Group(ShardHolding holding, int data, int staged) {
-        /** The index of the last write, for writes are numbered as they are applied. */
+        /** Returns the index of the last write. Writes are numbered in apply order. */
         int lastIndex() {
             return Integer.SIZE - Integer.numberOfLeadingZeros(data);
         }
@@ -31,12 +32,12 @@ final class HandoffModel {
         }
     }
 
-    /** What has been sent for one migration and can be delivered for ever. */
+    /** Messages sent for one migration. They remain deliverable indefinitely. */
     record Sent(int operations, long sealedIndex, boolean ready, boolean commit, boolean abort) {
         static final Sent NOTHING = new Sent(0, ShardHolding.NOT_SEALED, false, false, false);
     }
 
-    /** The whole state. */
+    /** Global state of the model. */
     record World(List<Group> groups, int ownerByArbiter, List<MigrationRecord> migrations, List<Sent> sent, int acked) {
         static World first() {
             Group source = new Group(ShardHolding.owned(), 0, 0);
@@ -63,7 +64,7 @@ final class HandoffModel {
         }
     }
 
-    /** Returns what is wrong with a state, or null. */
+    /** Returns a description of the write-safety invariant that the state violates, or null. */
     static String violation(World world) {
         int accepting = 0;
         boolean kept = false;
@@ -73,24 +74,24 @@ final class HandoffModel {
             if (group.holding().acceptsWrites()) {
                 accepting++;
                 if (group.data() != world.acked()) {
-                    return "an owner serves other data than what was acknowledged";
+                    return "owner's data differs from the acknowledged writes";
                 }
             }
         }
         if (accepting > 1) {
             return "two groups accept writes";
         }
-        return kept ? null : "acknowledged writes are nowhere";
+        return kept ? null : "acknowledged writes were lost";
     }
 
-    /** Returns what a linearizable read could get wrong, or null: whoever owns the shard answers it, sealed or not. */
+    /** Returns a description of a possible stale read, or null. An owner serves reads even when sealed. */
     static String oldRead(World world) {
         boolean isOld =
                 world.groups().stream().anyMatch(group -> group.holding().owner() && group.data() != world.acked());
-        return isOld ? "a group answers reads without the newest writes" : null;
+        return isOld ? "a group serves stale reads" : null;
     }
 
-    /** Gives every state that one step can lead to. */
+    /** Emits every state reachable in one step. */
     void successors(World world, Consumer<World> out) {
         for (int group = 0; group < 2; group++) {
             write(world, group, out);
@@ -173,7 +174,7 @@ final class HandoffModel {
             out.accept(
                     world.with(migration.source(), gone ? new Group(dropped, 0, group.staged()) : group.with(dropped)));
         }
-        // A timer may fire at any time; the guard says whether that matters.
+        // A timeout can fire at any point; the guard decides whether it unseals the shard.
         out.accept(world.with(migration.source(), group.with(holding.unseal(id, sent.abort(), guards))));
         if (sent.abort()) {
             out.accept(world.with(migration.source(), group.with(holding.abort(id, guards))));
@@ -209,7 +210,7 @@ final class HandoffModel {
             }
         }
         if (sent.commit()) {
-            // Whether the source has closed the migration: once true, it is for ever.
+            // Reading the source's state directly is valid because a closed migration stays closed.
             boolean hasLetGo = world.groups().get(migration.source()).holding().closedThrough() >= id;
             out.accept(world.with(number, group.with(holding.open(id, hasLetGo, guards))));
         }

@@ -13,12 +13,15 @@ import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Visits every state that two migrations of one shard with three writes can reach, with all guards and without each one. */
+/**
+ * Exhaustively checks two migrations of one shard with three writes, with all guards enabled and with each one
+ * disabled.
+ */
 class HandoffSearchTest {
     private static final int MAX_STATES = 2_000_000;
     private static final String TWO_OWNERS = "two groups accept writes";
-    private static final String HOLES = "acknowledged writes are nowhere";
-    private static final String OLD_READS = "a group answers reads without the newest writes";
+    private static final String HOLES = "acknowledged writes were lost";
+    private static final String OLD_READS = "a group serves stale reads";
 
     @Test
     void withAllGuardsOneOwnerTakesWritesNothingIsLostAndReadsAreOfTheNewest() {
@@ -29,11 +32,11 @@ class HandoffSearchTest {
         assertThat(search.violation()).isEmpty();
         assertThat(search.states()).isBetween(1_000, MAX_STATES - 1);
         assertThat(search.handedOverAndBack())
-                .as("some path moves the shard there and back")
+                .as("some execution migrates the shard and migrates it back")
                 .isTrue();
     }
 
-    /** Wherever coordinators, groups or messages stop for good, someone can still bring it to an end. */
+    /** Liveness: a migration can be finished regardless of where it was interrupted. */
     @Test
     void fromEveryStateTheShardCanServeAgainWithNothingLeftBehind() {
         HandoffModel model = new HandoffModel(HandoffGuards.ALL);
@@ -178,7 +181,7 @@ class HandoffSearchTest {
         assertThat(search(guards, rule).violation()).isEqualTo(violation);
     }
 
-    /** What a search found: the first violation, the number of states, and whether both migrations can be completed. */
+    /** The first violation found, the number of states visited, and whether both migrations can complete. */
     private record Search(String violation, int states, boolean handedOverAndBack) {}
 
     private static Search search(HandoffGuards guards, Function<World, String> rule) {

@@ -7,7 +7,7 @@ import io.grape.shards.migration.HandoffThrottle.Clients;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The rate of chunks, and what it does when clients wait. */
+/** Tests the migration rate limit and its response to client latency. */
 class HandoffThrottleTest {
     private static final long RATE = 64 << 20;
     private static final long CHUNK = 32 << 10;
@@ -15,7 +15,7 @@ class HandoffThrottleTest {
 
     private final HandoffThrottle throttle = new HandoffThrottle(RATE, 0);
 
-    /** Returns the bytes that go out in a second of attempts. */
+    /** Attempts to send chunks for one second and returns the bytes admitted. */
     private long secondFrom(long startNs) {
         long sent = 0;
         for (long nowNs = startNs; nowNs < startNs + 1000 * MS; nowNs += MS / 10) {
@@ -36,13 +36,13 @@ class HandoffThrottleTest {
     void whatANodeSendsToItselfTakesOfBothDirectionsOrOfNone() {
         long most = RATE / 4;
         assertThat(throttle.takeIn(most, 0)).isTrue();
-        assertThat(throttle.takeBoth(CHUNK, 0)).as("nothing may come").isFalse();
+        assertThat(throttle.takeBoth(CHUNK, 0)).as("inbound bucket is empty").isFalse();
         assertThat(throttle.takeOut(most, 0))
-                .as("and nothing was taken of what may go")
+                .as("failed attempt consumed no outbound tokens")
                 .isTrue();
         assertThat(throttle.takeBoth(CHUNK, 0)).isFalse();
         assertThat(throttle.takeBoth(CHUNK, 6 * MS / 10)).isTrue();
-        assertThat(throttle.takeIn(CHUNK, 6 * MS / 10)).as("it came").isFalse();
+        assertThat(throttle.takeIn(CHUNK, 6 * MS / 10)).as("local copy consumed the inbound tokens").isFalse();
     }
 
     @Test
@@ -52,7 +52,7 @@ class HandoffThrottleTest {
         }
         assertThat(throttle.baselineNs()).isEqualTo((double) (2 * MS));
         throttle.measured(3 * MS, 1000, true);
-        assertThat(throttle.bytesPerS()).as("1.5 times is not above it").isEqualTo((double) RATE);
+        assertThat(throttle.bytesPerS()).as("latency exactly at the threshold is not slow").isEqualTo((double) RATE);
         throttle.measured(3 * MS + 1, 1000, true);
         throttle.measured(30 * MS, 1000, true);
         assertThat(throttle.bytesPerS()).isEqualTo((double) RATE / 4);
@@ -65,7 +65,7 @@ class HandoffThrottleTest {
         for (int i = 0; i < 20; i++) {
             throttle.measured(30 * MS, 1000, true);
         }
-        assertThat(throttle.bytesPerS()).as("it never stops").isEqualTo((double) RATE / 64);
+        assertThat(throttle.bytesPerS()).as("rate stays at the minimum").isEqualTo((double) RATE / 64);
         throttle.measured(MS, 1000, false);
         assertThat(throttle.bytesPerS()).isEqualTo((double) RATE);
     }

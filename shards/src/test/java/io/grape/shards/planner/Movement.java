@@ -3,11 +3,11 @@ package io.grape.shards.planner;
 import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 
-/** The fewest moves that any planner could need. */
+/** Computes a lower bound on the number of moves in any plan. */
 final class Movement {
     private Movement() {}
 
-    /** What stood on nodes that are gone, and what nodes hold above the best quotas, without zones. */
+    /** Counts replicas on removed nodes plus replicas above quota, ignoring zone constraints. */
     static int least(Topology topology, Placement before) {
         int[] held = new int[topology.size()];
         int lost = 0;

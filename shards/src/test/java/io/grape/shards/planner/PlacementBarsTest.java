@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The bars of placement; each run appends its figures to {@code target/placement.txt}. */
+/**
+ * Checks placement against its balance, movement and speed targets. Appends results to {@code target/placement.txt}.
+ */
 class PlacementBarsTest {
     private static final int RF = 3;
     private static final Path REPORT = Path.of("target", "placement.txt");
@@ -41,7 +43,7 @@ class PlacementBarsTest {
         Plan leave = Planner.plan(PlanRequest.of(topology(nodes), join.after()));
         int leastLeave = Movement.least(topology(nodes), join.after());
         report(
-                "%3d nodes %5d shards: replicas %.3f %% leaders %.3f %%, by the ring %.1f %%, join %d of %d, leave %d of %d%n",
+                "%3d nodes %5d shards: replicas %.3f %% leaders %.3f %%, ring-preferred %.1f %%, " + "join moves %d (min %d), leave moves %d (min %d)%n",
                 nodes,
                 shards,
                 100 * replicas,
@@ -79,7 +81,7 @@ class PlacementBarsTest {
             double optimum = integerOptimum(1024 * RF, nodes.size());
             assertThat(plan.replicas().after()).isLessThanOrEqualTo(Math.max(0.01, optimum) + 1e-12);
         }
-        report("300 random changes: moved %d of at least %d, %.4fx%n", moved, least, (double) moved / least);
+        report("300 random changes: %d moves (min %d), %.4fx%n", moved, least, (double) moved / least);
         assertThat((double) moved / least).isLessThanOrEqualTo(1.01);
     }
 
@@ -118,8 +120,8 @@ class PlacementBarsTest {
             best = Math.min(best, System.nanoTime() - before);
             assertThat(plan.moves()).isNotEmpty();
         }
-        report("plan of a join at 100 nodes, 1024 shards: best of 60 %.2f ms%n", best / 1e6);
-        // The bar is 5 ms on a quiet machine; what is asserted leaves room for a busy one.
+        report("planning a join with 100 nodes and 1024 shards: %.2f ms (best of 60)%n", best / 1e6);
+        // The target is 5 ms on an idle machine. The assertion allows for a loaded one.
         assertThat(best).isLessThan(50_000_000L);
     }
 

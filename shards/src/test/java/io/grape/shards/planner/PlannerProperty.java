@@ -59,7 +59,7 @@ class PlannerProperty {
         }
         List<List<Integer>> expected = held(plan.after());
         for (int unit = 0; unit < 64; unit++) {
-            // A replica that nothing needs any more is dropped without a move.
+            // Surplus replicas are dropped without a corresponding move.
             assertThat(held.get(unit)).containsAll(expected.get(unit));
         }
     }

@@ -64,7 +64,7 @@ class PlannerTest {
         assertThat(plan.bytes()).isEqualTo(60_000_000);
         assertThat(plan.explain())
                 .contains("replicas  100.00 % ->   0.00 %")
-                .contains("moves: 60 of 60,000,000 bytes, 5 units at a time")
+                .contains("moves: 60 (60,000,000 bytes), up to 5 units at a time")
                 .contains("COUNT     60 moves, 60,000,000 bytes")
                 .doesNotContain("Read replicas");
     }
@@ -93,7 +93,7 @@ class PlannerTest {
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.isBeyondPlacement()).isTrue();
         assertThat(plan.loadBound()).isEqualTo(10.0 / 3 - 1);
-        assertThat(plan.explain()).contains("Read replicas of the hottest units, or a split, can");
+        assertThat(plan.explain()).contains("Read replicas or a split of the hottest units would help");
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A plan is carried out to its end by whoever looks, whatever fails on the way. */
+/** Checks that a rebalance run terminates despite restarts, lost proposals and aborted migrations. */
 class RebalanceRunProperty {
     private static final int SHARDS = 64;
 
@@ -28,7 +28,7 @@ class RebalanceRunProperty {
             all.add(new ShardGroup(group, ShardGroup.NO_LEADER, List.of(0)));
         }
         for (int shard = 0; shard < SHARDS; shard++) {
-            // The first group owns most of them.
+            // Assign most shards to the first group.
             owners[shard] = (short) (random.nextInt(4) == 0 ? 1 + random.nextInt(groups) : 1);
             epochs[shard] = 1;
         }
@@ -117,7 +117,7 @@ class RebalanceRunProperty {
                 .containsExactly(MoveState.GIVEN_UP);
     }
 
-    /** Nothing can be moved to such a group, and no other plan is made until this one is over. */
+    /** Such a move can never complete and would block all later runs. */
     @Test
     void aMoveToAGroupThatHasLeftTheTableIsGivenUp() {
         ShardTable one = table(new Random(1), 1);
@@ -125,7 +125,7 @@ class RebalanceRunProperty {
         RebalanceState state = new RebalanceState();
         state.begin(1, List.of(new RunMove(0, 1, 2, MoveReason.COUNT, 7, 1)));
         assertThat(RunProgress.of(state.run(), two, List.of(), 5, false).states())
-                .as("while a group lacks a replica")
+                .as("while a group is under-replicated")
                 .containsExactly(MoveState.WAITS);
         RunProgress parked = RunProgress.of(state.run(), two.withGroups(one.groups()), List.of(), 5, true);
         assertThat(parked.states()).containsExactly(MoveState.GIVEN_UP);
@@ -133,7 +133,7 @@ class RebalanceRunProperty {
         assertThat(parked.isOver()).isTrue();
     }
 
-    /** It would have to hand the shard on at once, and its node is not empty before. */
+    /** The shard would have to migrate again immediately, which delays the drain. */
     @Test
     void aMoveToAGroupThatRetiresIsGivenUpUnlessItHasBegun() {
         ShardTable table =
@@ -149,7 +149,7 @@ class RebalanceRunProperty {
                 .containsExactly(MoveState.MOVES, MoveState.GIVEN_UP);
     }
 
-    /** Copies lie on the heap of their new owner until they are whole. */
+    /** The limit exists because the destination stages incomplete copies on the heap. */
     @Test
     void largeShardsGoOneAfterTheOtherHoweverManyMayMove() {
         ShardTable table =
@@ -165,7 +165,7 @@ class RebalanceRunProperty {
         MigrationTable migrations = new MigrationTable();
         assertThat(RunProgress.of(state.run(), table, List.of(1, 2), migrations.all(), most, true)
                         .next())
-                .as("one that is too large goes alone")
+                .as("an oversized shard migrates alone")
                 .containsExactly(moves.get(0));
         migrations.start(table, 0, 1, 2, 1);
         assertThat(RunProgress.of(state.run(), table, List.of(1, 2), migrations.all(), most, true)

@@ -25,7 +25,7 @@ class PlacementPlanTest {
         return new PlacementPlan(table.groups(), List.of(nodes), table.drains(), replicas, List.of(), Map.of());
     }
 
-    /** Carries plans out, a replica at a time, until there is nothing left to do; returns how many replicas were sent. */
+    /** Applies assignments until the placement converges, and returns the number of replicas copied. */
     private static int settle(ReplicaTable table, int replicas, Integer... nodes) {
         int sent = 0;
         long index = 10;
@@ -44,7 +44,7 @@ class PlacementPlanTest {
                 table.report(want.groupId(), ++index, want.nodes(), List.of());
             }
         }
-        throw new AssertionError("the plan does not end: " + table.groups());
+        throw new AssertionError("placement did not converge: " + table.groups());
     }
 
     private static Map<Integer, Integer> held(ReplicaTable table) {
@@ -83,7 +83,7 @@ class PlacementPlanTest {
         table.report(1, 1, List.of(1), List.of(2));
         assertThat(plan(table, EVERY, 1, 2, 3).next()).isEmpty();
         assertThat(plan(table, EVERY, 1, 3).next())
-                .as("it waits for a node that is gone")
+                .as("the target node was removed")
                 .hasSize(1);
     }
 
@@ -131,14 +131,14 @@ class PlacementPlanTest {
         table.retire(2);
         table.park(2);
         assertThat(settle(table, EVERY, 1, 2, 3, 4))
-                .as("only group 1 comes to node 4")
+                .as("only group 1 is replicated to node 4")
                 .isEqualTo(1);
         assertThat(table.of(2).wanted()).containsExactly(1, 2, 3);
         table.drain(new Drain(1, ReplicaMove.NOBODY, false));
         settle(table, EVERY, 1, 2, 3, 4);
         assertThat(table.of(2).wanted()).containsExactly(2, 3);
         settle(table, EVERY, 1, 4);
-        assertThat(table.of(2).wanted()).as("nobody stays").containsExactly(4);
+        assertThat(table.of(2).wanted()).as("no eligible voter remains").containsExactly(4);
     }
 
     @Test
@@ -161,7 +161,7 @@ class PlacementPlanTest {
         assertThat(plan(table, EVERY, 1, 2, 3, 4).forNewGroup(4)).containsExactly(1, 2, 3, 4);
     }
 
-    /** Carries out what one plan after the other wants. */
+    /** Repeatedly plans and applies the resulting assignments. */
     private static void carryOut(ReplicaTable table, Supplier<PlacementPlan> plans) {
         for (int round = 0; round < 40; round++) {
             for (Want want : plans.get().next()) {
@@ -202,11 +202,11 @@ class PlacementPlanTest {
     @Test
     void nobodyWaitsForANodeThatIsSilent() {
         ReplicaTable table = table(8, 1, 2, 3);
-        assertThat(silent(table, EVERY, 4).placeable()).as("it never started").containsExactly(1, 2, 3);
+        assertThat(silent(table, EVERY, 4).placeable()).as("node 4 never started").containsExactly(1, 2, 3);
         for (Want want : plan(table, EVERY, 1, 2, 3, 4).next()) {
             table.want(want.groupId(), want.expectedIndex(), want.nodes(), false);
         }
-        assertThat(plan(table, EVERY, 1, 2, 3, 4).next()).as("four groups move").isEmpty();
+        assertThat(plan(table, EVERY, 1, 2, 3, 4).next()).as("four groups are already moving").isEmpty();
         assertThat(silent(table, EVERY, 4).next())
                 .extracting(Want::nodes)
                 .hasSize(4)
@@ -223,7 +223,7 @@ class PlacementPlanTest {
         ReplicaTable table = table(2, 1, 2, 3);
         table.want(1, 1, List.of(1, 2), false);
         table.report(1, 2, List.of(1, 2), List.of());
-        assertThat(silent(table, EVERY, 3).next()).as("and gets nothing new").isEmpty();
+        assertThat(silent(table, EVERY, 3).next()).as("the unreachable node receives no new replicas").isEmpty();
         assertThat(silent(table, EVERY, 3).forNewGroup(1)).containsExactly(1, 2);
         assertThat(plan(table, EVERY, 1, 2, 3).next()).extracting(Want::groupId).containsExactly(1);
     }
@@ -263,7 +263,7 @@ class PlacementPlanTest {
         assertThat(plan(table, EVERY, 1).next()).isEmpty();
     }
 
-    /** A wish for no node is void: it would be made again for as long as that lasts. */
+    /** An empty assignment would be ignored by the table and proposed again indefinitely. */
     @Test
     void aReplicaStaysOnADrainedNodeWhileNobodyElseIsHeard() {
         ReplicaTable table = table(2, 1, 2);

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** One step at a time by example, and whole moves against a group that changes under them. */
+/** Tests individual steps, and complete moves against a concurrently changing group. */
 class ReplicaMoverTest {
     private static final ReplicaMove MOVE = new ReplicaMove(5, 1, 4);
 
@@ -58,7 +58,7 @@ class ReplicaMoverTest {
         assertThat(ReplicaMover.next(MOVE, members(List.of(1, 2, 3), List.of(), 2, List.of()), true))
                 .isEqualTo(new ReplicaStep.Done(false));
         assertThat(ReplicaMover.next(MOVE, members(List.of(2, 3, 4), List.of(), 2, List.of()), true))
-                .as("too late to give up")
+                .as("too late to abort")
                 .isEqualTo(new ReplicaStep.Done(true));
     }
 
@@ -69,7 +69,7 @@ class ReplicaMoverTest {
                 .isInstanceOf(ReplicaStep.Wait.class);
     }
 
-    /** Two actors with old views, leaders that change by themselves, and disks that are bound in between. */
+    /** Interleaves the move with stale views, leader elections and unrelated configuration entries. */
     @Test
     void whateverHappensTheGroupNeverHasFewerVotersAndTheMoveEnds() {
         for (long seed = 0; seed < 2_000; seed++) {
@@ -126,7 +126,7 @@ class ReplicaMoverTest {
         return new GroupMembers(10, false, voters, learners, leader, caughtUp, voters);
     }
 
-    /** A group that refuses what was asked for by another configuration, and that needs time for everything. */
+    /** A group that rejects requests with a stale configuration index and whose learners catch up at random. */
     private static final class World {
         private final TreeSet<Integer> voters = new TreeSet<>();
         private final TreeSet<Integer> learners = new TreeSet<>();
@@ -154,7 +154,7 @@ class ReplicaMoverTest {
             switch (step) {
                 case ReplicaStep.Change change
                 when change.expectedConfigurationIndex() == index -> {
-                    assertThat(change.voters()).as("the leader stays").contains(leader);
+                    assertThat(change.voters()).as("the leader remains a voter").contains(leader);
                     voters.clear();
                     voters.addAll(change.voters());
                     learners.clear();
@@ -178,7 +178,7 @@ class ReplicaMoverTest {
                 case 1 -> {
                     List<Integer> all = List.copyOf(voters);
                     leader = all.get(random.nextInt(all.size()));
-                    // An election begins with a new entry, and what was asked of the old leader is refused.
+                    // A new leader appends an entry, which invalidates requests sent to the old leader.
                     index++;
                 }
                 default -> {}

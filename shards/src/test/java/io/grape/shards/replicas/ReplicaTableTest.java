@@ -27,7 +27,7 @@ class ReplicaTableTest {
         assertThat(table.groups()).extracting(GroupReplicas::home).containsExactly(1, 2, 3);
         assertThat(group(2).wanted()).isEqualTo(FOUNDERS);
         assertThat(group(2).isReported()).isFalse();
-        assertThat(group(2).isSettled()).as("nobody has said so").isFalse();
+        assertThat(group(2).isSettled()).as("membership has not been reported").isFalse();
     }
 
     @Test
@@ -39,7 +39,7 @@ class ReplicaTableTest {
         assertThat(group(1).wanted()).containsExactly(1, 2, 4);
         assertThat(group(1).isPinned()).isTrue();
         assertThat(group(1).isSettled()).isFalse();
-        assertThat(table.want(1, 7, List.of(4, 2, 1), true)).as("again").isFalse();
+        assertThat(table.want(1, 7, List.of(4, 2, 1), true)).as("duplicate command").isFalse();
         assertThat(table.want(9, 7, FOUNDERS, false)).as("no such group").isFalse();
         assertThat(table.want(1, 7, List.of(), false)).isFalse();
         assertThat(table.want(1, 7, List.of(1, 1), false)).isFalse();
@@ -59,10 +59,10 @@ class ReplicaTableTest {
 
     @Test
     void aNewGroupServesOnceItsWantedNodesVote() {
-        assertThat(table.create(5, 4, List.of(1, 4))).as("4 is next").isFalse();
-        assertThat(table.create(4, 4, List.of(1, 2))).as("without its home").isFalse();
+        assertThat(table.create(5, 4, List.of(1, 4))).as("the next group id is 4").isFalse();
+        assertThat(table.create(4, 4, List.of(1, 2))).as("voters exclude the home node").isFalse();
         assertThat(table.create(4, 4, List.of(4, 1))).isTrue();
-        assertThat(table.create(4, 4, List.of(4, 1))).as("again").isFalse();
+        assertThat(table.create(4, 4, List.of(4, 1))).as("duplicate command").isFalse();
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
         table.report(4, 1, List.of(4), List.of());
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
@@ -72,7 +72,7 @@ class ReplicaTableTest {
 
     @Test
     void aGroupRetiresIsParkedAndIsMadeForAnotherNode() {
-        assertThat(table.park(3)).as("serves").isFalse();
+        assertThat(table.park(3)).as("group is serving").isFalse();
         assertThat(table.retire(3)).isTrue();
         assertThat(table.retire(3)).isFalse();
         assertThat(group(3).phase().isInTable()).isTrue();
@@ -89,7 +89,7 @@ class ReplicaTableTest {
     @Test
     void aGroupIsNotParkedBeforeItsFounderWasHeardOf() {
         table.create(4, 4, List.of(4, 1));
-        assertThat(table.park(4)).as("was it founded?").isFalse();
+        assertThat(table.park(4)).as("bootstrap status is unknown").isFalse();
         table.report(4, 1, List.of(4), List.of());
         assertThat(table.park(4)).isTrue();
     }
@@ -97,17 +97,17 @@ class ReplicaTableTest {
     @Test
     void aGroupThatIsLostNamesNobodyAndItsNumberIsNotUsedAgain() {
         table.report(1, 7, FOUNDERS, List.of());
-        assertThat(table.giveUp(1, 7)).as("it serves").isFalse();
+        assertThat(table.giveUp(1, 7)).as("group is serving").isFalse();
         assertThat(table.giveUp(9, 7)).as("no such group").isFalse();
         table.create(4, 4, List.of(4, 1));
         assertThat(table.giveUp(4, 3))
-                .as("members that were looked at long ago")
+                .as("stale configuration index")
                 .isFalse();
         assertThat(table.giveUp(4, GroupReplicas.NEVER_REPORTED)).isTrue();
         assertThat(group(4).names(4) || group(4).names(1)).isFalse();
         assertThat(group(4).isSettled()).isTrue();
         assertThat(table.report(4, 9, List.of(4), List.of()))
-                .as("a replica comes back")
+                .as("late report from a recovered replica")
                 .isFalse();
         assertThat(table.want(4, group(4).configurationIndex(), List.of(1), true))
                 .isFalse();
@@ -121,7 +121,7 @@ class ReplicaTableTest {
         table.want(1, 7, List.of(1, 2, 4), false);
         table.want(1, 7, List.of(1, 2, 5), false);
         assertThat(group(1).names(4))
-                .as("its leader may have begun to take it in")
+                .as("the leader may already be adding node 4")
                 .isTrue();
         table.report(1, 8, List.of(1, 2, 3), List.of(5));
         assertThat(group(1).names(4)).isTrue();
@@ -166,7 +166,7 @@ class ReplicaTableTest {
         assertThat(loaded.drains()).isEmpty();
     }
 
-    /** Its shards would have nowhere to go, and no plan can be made without an owner. */
+    /** No group would remain to receive its shards. */
     @Test
     void theLastGroupThatServesDoesNotRetire() {
         assertThat(table.retire(1)).isTrue();
@@ -176,7 +176,7 @@ class ReplicaTableTest {
         assertThat(table.retire(3)).isTrue();
     }
 
-    /** Both are on their way into the log at the same time when a person gives a node up that was silent for just so long. */
+    /** The two commands race when an operator drains a node just as its unreachability timeout expires. */
     @Test
     void whatAPersonAskedForIsNotReplacedByWhatTheClusterBeginsByItself() {
         Drain asked = new Drain(3, 4, false);
@@ -184,7 +184,7 @@ class ReplicaTableTest {
         assertThat(table.drain(begun)).isTrue();
         assertThat(table.drain(asked)).isTrue();
         assertThat(table.drain(begun)).isFalse();
-        assertThat(table.endAutomaticDrain(3)).as("the node is heard again").isFalse();
+        assertThat(table.endAutomaticDrain(3)).as("the node is reachable again").isFalse();
         assertThat(table.drains()).containsExactly(asked);
         assertThat(table.cancelDrain(3)).isTrue();
         table.drain(begun);

@@ -40,6 +40,6 @@ class FirstTableTest {
     void moreGroupsThanShardsAreRefused() {
         assertThatThrownBy(() -> FirstTable.of(4, 5, List.of(1)))
                 .isInstanceOf(GrapeException.class)
-                .hasMessageContaining("1 to the number of shards, 4, not 5");
+                .hasMessageContaining("between 1 and the number of shards (4), but was 5");
     }
 }

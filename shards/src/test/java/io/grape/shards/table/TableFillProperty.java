@@ -74,7 +74,7 @@ public class TableFillProperty {
         assertThatThrownBy(() -> new Placement(3, new int[4])).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Checks what must hold of any placement: full, distinct nodes, zones within their limit. */
+    /** Asserts that every unit has a leader and is fully replicated on distinct nodes within the zone limit. */
     public static void assertWellFormed(Topology topology, Placement placement) {
         int replicas = topology.replicas(placement.replicationFactor());
         int limit = topology.zoneLimit(placement.replicationFactor());
@@ -95,7 +95,7 @@ public class TableFillProperty {
         }
     }
 
-    /** Returns how many replicas each node holds, by node number. */
+    /** Returns the replica counts by node index. */
     public static int[] held(Topology topology, Placement placement) {
         int[] held = new int[topology.size()];
         for (int node : placement.slots()) {
@@ -106,7 +106,7 @@ public class TableFillProperty {
         return held;
     }
 
-    /** Returns nodes of any weights, ids and zones. */
+    /** Generates a topology with random node ids, weights and zones. */
     public static Topology topology(Random random) {
         int zones = random.nextInt(5);
         List<Integer> ids = new ArrayList<>(IntStream.range(0, 60).boxed().toList());

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.agrona.DirectBuffer;
 
-/** The safety properties of all groups. Called around each turn of a node. */
+/** Checks the safety properties of all groups. Called before and after each duty cycle of a node. */
 public final class ClusterChecker implements NodeObserver {
     private final EventHash events = new EventHash();
     private final List<GroupChecker> groups = new ArrayList<>();
@@ -22,10 +22,12 @@ public final class ClusterChecker implements NodeObserver {
     private final ReplicaLog replicaLog;
 
     /**
-     * @param groups   number of groups, group 0 among them
-     * @param first    table that the cluster is formed with
-     * @param moves    hears of each step of each hand-off
-     * @param replicas hears of each step of each replica move
+     * Creates a checker.
+     *
+     * @param groups number of groups, including the metadata group
+     * @param first shard table at bootstrap
+     * @param moves receives the commands of shard migrations
+     * @param replicas receives membership and placement entries
      */
     public ClusterChecker(int groups, ShardTable first, MoveLog moves, ReplicaLog replicas) {
         this.moves = new MoveChecker(groups, first);
@@ -36,22 +38,22 @@ public final class ClusterChecker implements NodeObserver {
         }
     }
 
-    /** Begins to watch a node, which is down. Nodes come in the order of their ids. */
+    /** Registers a stopped node. Nodes must be registered in id order. */
     public void watch(SimNode node) {
         groups.forEach(group -> group.watch(node));
     }
 
-    /** A process has started on the node: compares what it recovered with what was forced. */
+    /** Checks that a newly started process recovered everything that was synced. */
     public void started(int nodeId) {
         groups.forEach(group -> group.started(nodeId));
     }
 
-    /** Takes a view of the node before a turn. */
+    /** Captures the node's state before a duty cycle. */
     public void beforeTurn(int nodeId) {
         groups.forEach(group -> group.beforeTurn(nodeId));
     }
 
-    /** Checks everything after a turn of a node that still runs. */
+    /** Checks all invariants after a duty cycle. The node must still be running. */
     public void afterTurn(int nodeId) {
         groups.forEach(group -> group.afterTurn(nodeId));
     }
@@ -83,54 +85,54 @@ public final class ClusterChecker implements NodeObserver {
         groups.forEach(group -> group.onForced(nodeId));
     }
 
-    /** A client was told that its write is done. Returns the version that the write gave to each point. */
+    /** Checks an acknowledged write and returns a function from point key to the version that the write assigned. */
     public LongUnaryOperator acknowledged(int collectionId, int groupId, long clientId, long sequence, long index) {
         groups.get(groupId).acknowledged(clientId, sequence, index);
         Executions.Execution known = executed.of(clientId, sequence);
         return key -> known == null ? index : moves.versionOf(known.epochs(), collectionId, key, known.index());
     }
 
-    /** Returns where an index of a group's log stands among all versions of a point. */
+    /** Maps a group's log index to a position in the point's version order. */
     public long position(int groupId, int collectionId, long key, long index) {
         return moves.position(groupId, collectionId, key, index);
     }
 
-    /** Checks a replica that has applied everything, when all hand-offs are over. */
+    /** Checks a fully caught-up replica after all migrations have finished. */
     public void checkEnd(int nodeId, int groupId, ShardTable table, StateMachine state) {
         moves.checkEnd(nodeId, groupId, table, state);
     }
 
-    /** Returns the hand-offs that were committed. */
+    /** Returns the number of committed migrations. */
     public long moved() {
         return moves.commits();
     }
 
-    /** Returns the hand-offs that were aborted. */
+    /** Returns the number of aborted migrations. */
     public long aborted() {
         return moves.aborts();
     }
 
-    /** Adds something that happened to the hash of all events. */
+    /** Mixes an event into the event hash. */
     public void mix(long a, long b, long c, long d, long e) {
         events.mix(a, b, c, d, e);
     }
 
-    /** Returns a hash of all that happened: equal for two runs that were the same. */
+    /** Returns the hash of all events so far, which is equal for identical runs. */
     public long eventHash() {
         return events.value();
     }
 
-    /** Returns the entries that were ever committed in any group. */
+    /** Returns the number of committed entries across all groups. */
     public long committed() {
         return groups.stream().mapToLong(GroupChecker::committed).sum();
     }
 
-    /** Returns the writes that were acknowledged. */
+    /** Returns the number of acknowledged writes. */
     public long acknowledged() {
         return groups.stream().mapToLong(GroupChecker::acknowledged).sum();
     }
 
-    /** Returns the leaders that there were in any group. */
+    /** Returns the number of leaders elected across all groups. */
     public long elections() {
         return groups.stream().mapToLong(GroupChecker::elections).sum();
     }

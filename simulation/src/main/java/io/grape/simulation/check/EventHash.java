@@ -1,10 +1,10 @@
 package io.grape.simulation.check;
 
-/** A hash of all that happened: equal for two runs that were the same. */
+/** A running hash of simulation events. Identical runs produce the same value, which is used to verify determinism. */
 final class EventHash {
     private long hash;
 
-    /** Adds something that happened. */
+    /** Mixes an event, described by five values, into the hash. */
     void mix(long a, long b, long c, long d, long e) {
         long next = hash;
         next = (next ^ a) * 0x9E37_79B9_7F4A_7C15L;

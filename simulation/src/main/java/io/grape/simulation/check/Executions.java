@@ -4,14 +4,17 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which entry of which group carried out each write: one, whatever shard moved meanwhile. */
+/**
+ * Records the group and log index at which each write was executed, and checks that it is executed only once, even
+ * across shard migrations.
+ */
 final class Executions {
     private record Write(long clientId, long sequence) {}
 
     /**
-     * Where a write was carried out.
+     * The log entry that executed a write.
      *
-     * @param epochs of all shards, as the group had them then
+     * @param epochs the group's epoch for each shard at that index
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Execution(int groupId, long index, long[] epochs) {}
@@ -23,9 +26,7 @@ final class Executions {
         if (known != null && (known.groupId() != here.groupId() || known.index() != here.index())) {
             throw new Violation(
                     Violation.Rule.EXACTLY_ONCE,
-                    "node " + nodeId + " carried out write " + sequence + " of client " + clientId + " at entry "
-                            + here.index() + " of group " + here.groupId() + ", and it was carried out at entry "
-                            + known.index() + " of group " + known.groupId());
+                    "node " + nodeId + " executed write " + sequence + " of client " + clientId + " at entry " + here.index() + " of group " + here.groupId() + ", but it was already executed at entry " + known.index() + " of group " + known.groupId());
         }
     }
 

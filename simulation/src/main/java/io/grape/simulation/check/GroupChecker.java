@@ -23,7 +23,8 @@ import java.util.function.IntUnaryOperator;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The safety properties of one group over all nodes, with a memory over all of history. Called around each turn of a node.
+ * Checks the Raft safety properties of one group across all nodes and the whole run. Called before and after each
+ * duty cycle of a node.
  */
 final class GroupChecker {
     private static final long NONE = Long.MIN_VALUE;
@@ -46,9 +47,11 @@ final class GroupChecker {
     private final ReplicaLog replicas;
 
     /**
-     * @param executed what any group carried out
-     * @param moves    hears of commands of hand-offs
-     * @param replicas hears of members and of what group 0 says of them
+     * Creates a checker.
+     *
+     * @param executed executed writes, shared by all groups
+     * @param moves receives the commands of shard migrations
+     * @param replicas receives membership and placement entries
      */
     GroupChecker(int groupId, EventHash events, Executions executed, MoveLog moves, ReplicaLog replicas) {
         this.replicas = replicas;
@@ -58,22 +61,22 @@ final class GroupChecker {
         this.moves = moves;
     }
 
-    /** Begins to watch a node, which is down. Nodes come in the order of their ids. */
+    /** Registers a stopped node. Nodes must be registered in id order. */
     void watch(SimNode node) {
         tracks.add(new ReplicaTrack(node, groupId, contents, moves, replicas));
     }
 
-    /** A process has started on the node: compares what it recovered with what was forced. */
+    /** Checks that a newly started process recovered everything that was synced. */
     void started(int nodeId) {
         tracks.get(nodeId).started();
     }
 
-    /** Takes a view of the node before a turn. */
+    /** Captures the node's state before a duty cycle. */
     void beforeTurn(int nodeId) {
         tracks.get(nodeId).beforeTurn();
     }
 
-    /** Checks everything after a turn of a node that still runs. */
+    /** Checks all invariants after a duty cycle. The node must still be running. */
     void afterTurn(int nodeId) {
         ReplicaTrack track = tracks.get(nodeId);
         ReplicaView before = track.before();
@@ -92,22 +95,22 @@ final class GroupChecker {
             checkLeader(track, after.term());
         }
         for (long index = track.checkedCommit() + 1; index <= after.commitIndex(); index++) {
-            // What lies before the log was committed when it was let go, maybe in this very turn: then the shadow has
-            // it still.
+            // Compacted entries were checked earlier, unless they also committed in this cycle. In that case the shadow
+            // log still has them.
             if (index >= track.log().first() || index > committed.last()) {
                 checkCommit(track, index, after.term());
             }
         }
         track.checkedCommit(after.commitIndex());
         if (track.raft().counters().commitConflicts() != 0) {
-            throw new Violation(STATE_MACHINE_SAFETY, "an append contradicts what node " + nodeId + " has committed");
+            throw new Violation(STATE_MACHINE_SAFETY, "node " + nodeId + " received an append that conflicts with a committed entry");
         }
         checkApplied();
     }
 
     /**
-     * Paper, figure 3: a leader holds what was committed in lower terms. One that hears late of its votes may lead a term that is over,
-     * without what was committed since.
+     * Checks election safety and leader completeness (Raft paper, figure 3). Only entries committed in lower terms
+     * are required, because delayed votes can elect a leader for a term that has already been superseded.
      */
     private void checkLeader(ReplicaTrack track, long term) {
         long other = leaders.get(term);
@@ -115,7 +118,7 @@ final class GroupChecker {
             return;
         }
         if (other != NONE) {
-            throw new Violation(ELECTION_SAFETY, "nodes " + other + " and " + track.nodeId() + " lead term " + term);
+            throw new Violation(ELECTION_SAFETY, "nodes " + other + " and " + track.nodeId() + " are both leaders in term " + term);
         }
         leaders.put(term, track.nodeId());
         elections++;
@@ -127,8 +130,7 @@ final class GroupChecker {
             if (!track.log().holds(index, committed.term(index))) {
                 throw new Violation(
                         LEADER_COMPLETENESS,
-                        "node " + track.nodeId() + " leads term " + term + " without the committed entry " + index
-                                + " of term " + committed.term(index));
+                        "node " + track.nodeId() + " is leader in term " + term + " but lacks committed entry " + index + " of term " + committed.term(index));
             }
         }
     }
@@ -140,8 +142,7 @@ final class GroupChecker {
             if (committed.term(index) != term || committed.hash(index) != hash) {
                 throw new Violation(
                         STATE_MACHINE_SAFETY,
-                        "node " + track.nodeId() + " committed entry " + index + " of term " + term
-                                + ", others one of term " + committed.term(index));
+                        "node " + track.nodeId() + " committed entry " + index + " of term " + term + ", but a different entry of term " + committed.term(index) + " is already committed there");
             }
             return;
         }
@@ -152,14 +153,13 @@ final class GroupChecker {
         if (!isOnMajority(index, term, members) && !isOnMajorityBefore(track, index, term)) {
             throw new Violation(
                     COMMITTED_IS_DURABLE,
-                    "node " + track.nodeId() + " committed entry " + index + " of term " + term
-                            + " which is on the disks of " + holders(index, term) + " only; members " + members);
+                    "node " + track.nodeId() + " committed entry " + index + " of term " + term + ", which is durable only on nodes " + holders(index, term) + "; membership: " + members);
         }
     }
 
     /**
-     * In one turn a leader may hear that an entry is on enough disks, commit it, and then append other members: what counts for that entry are the
-     * members before. An entry that is appended in the turn itself has no such excuse.
+     * Checks the quorum against the membership at the start of the cycle, because a leader can commit an entry and
+     * then append a configuration change in one cycle. This does not apply to entries appended during the cycle.
      */
     private boolean isOnMajorityBefore(ReplicaTrack track, long index, long term) {
         return index <= track.before().lastIndex() && isOnMajority(index, term, track.membersBefore());
@@ -190,10 +190,7 @@ final class GroupChecker {
             if (applied.index > committed.last() || committed.hash(applied.index) != applied.entryHash) {
                 throw new Violation(
                         STATE_MACHINE_SAFETY,
-                        "node " + applied.nodeId + " applied entry " + applied.index + ", "
-                                + (applied.index > committed.last()
-                                        ? "and only " + committed.last() + " are committed"
-                                        : "which is not what was committed in term " + committed.term(applied.index)));
+                        "node " + applied.nodeId + " applied entry " + applied.index + ", " + (applied.index > committed.last() ? "but the commit index is " + committed.last() : "which differs from the entry committed in term " + committed.term(applied.index)));
             }
         }
         appliedInTurn.clear();
@@ -208,7 +205,7 @@ final class GroupChecker {
             events.mix(nodeId, index, entryHash, stateHash, 0);
         } else if (known != hash) {
             throw new Violation(
-                    STATE_MACHINE_SAFETY, "node " + nodeId + " differs from another in the state after entry " + index);
+                    STATE_MACHINE_SAFETY, "state of node " + nodeId + " diverged from another replica after entry " + index);
         }
     }
 
@@ -216,35 +213,32 @@ final class GroupChecker {
         tracks.get(nodeId).forced();
     }
 
-    /** A client was told by this group that its write is done. */
+    /** Checks that a write acknowledged by this group is committed and was executed at the reported index. */
     void acknowledged(long clientId, long sequence, long index) {
         acknowledged++;
         events.mix(clientId, sequence, index, 0, 0);
         Executions.Execution known = executed.of(clientId, sequence);
-        // A group that was given the shard since repeats what the other one remembered, at an index of its own.
+        // After a migration, the new owner responds to a retry from the migrated deduplication state, with its own log
+        // index.
         boolean isIt = known != null && (known.groupId() != groupId || known.index() == index);
         if (index > committed.last() || !isIt) {
             throw new Violation(
                     ACKNOWLEDGED_IS_COMMITTED,
-                    "client " + clientId + " was told that write " + sequence + " is entry " + index + " of group "
-                            + groupId + "; " + committed.last() + " entries are committed and the write is "
-                            + (known == null
-                                    ? "not applied anywhere"
-                                    : "entry " + known.index() + " of group " + known.groupId()));
+                    "client " + clientId + " received an acknowledgement of write " + sequence + " at entry " + index + " of group " + groupId + ", but the commit index is " + committed.last() + " and the write is " + (known == null ? "not applied anywhere" : "entry " + known.index() + " of group " + known.groupId()));
         }
     }
 
-    /** Returns the entries that were ever committed. */
+    /** Returns the number of committed entries. */
     long committed() {
         return committed.last();
     }
 
-    /** Returns the writes that were acknowledged. */
+    /** Returns the number of acknowledged writes. */
     long acknowledged() {
         return acknowledged;
     }
 
-    /** Returns the leaders that there were. */
+    /** Returns the number of leaders elected. */
     long elections() {
         return elections;
     }

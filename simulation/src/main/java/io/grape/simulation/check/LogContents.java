@@ -5,7 +5,10 @@ import static io.grape.simulation.check.Violation.Rule.LOG_MATCHING;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Every entry that was ever in any log: by index and term there is one content, and one predecessor. */
+/**
+ * Checks Raft's log matching property: all entries ever observed with the same index and term must have the same
+ * content and the same preceding term.
+ */
 final class LogContents {
     private record Position(long index, long term) {}
 
@@ -19,8 +22,7 @@ final class LogContents {
         if (known != null && !known.equals(content)) {
             throw new Violation(
                     LOG_MATCHING,
-                    "node " + nodeId + " has another entry " + index + " of term " + term + " than some node had: "
-                            + content + " and " + known);
+                    "node " + nodeId + " has a conflicting entry " + index + " of term " + term + ": found " + content + ", previously observed " + known);
         }
     }
 }

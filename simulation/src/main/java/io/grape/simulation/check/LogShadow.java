@@ -2,7 +2,7 @@ package io.grape.simulation.check;
 
 import java.util.Arrays;
 
-/** Terms and hashes of a log's entries, from index 1. A negative hash position means nothing is known of an entry. */
+/** The checker's copy of a log: the term and content hash of each entry. Indexes start at 1. */
 final class LogShadow {
     private long[] terms = new long[256];
     private long[] hashes = new long[256];
@@ -44,7 +44,7 @@ final class LogShadow {
         last = newLast;
     }
 
-    /** Takes over entries of another shadow. */
+    /** Copies an inclusive range of entries from another shadow log. */
     void copy(LogShadow from, long fromIndex, long toIndex) {
         for (long index = fromIndex; index <= toIndex; index++) {
             set(index, from.term(index), from.hash(index));

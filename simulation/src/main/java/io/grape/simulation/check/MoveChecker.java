@@ -24,11 +24,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold of shards while they move, at each index that any replica applies: one group at most takes writes for a shard, and
- * no other answers reads of it then; what the new owner owns is what was sealed row for row; what was committed is never aborted;
- * and at the end each shard is served by the group that the table names, with nothing left anywhere else.
+ * Checks the invariants of shard migration at every applied index:
  *
- * <p>Also knows which owner a group's index is of, so that versions and positions of a point have one order over all groups.
+ * <ul>
+ *   <li>At most one group accepts writes for a shard, and no other group serves reads of it meanwhile.
+ *   <li>The new owner has exactly the rows that the source sealed.
+ *   <li>A committed migration is never aborted, or vice versa.
+ *   <li>At the end of a run, each shard is served by the group in the shard table and has no state elsewhere.
+ * </ul>
+ *
+ * <p>Also maps log indexes to shard epochs, so that a point's versions and read positions are totally ordered across
+ * groups.
  */
 final class MoveChecker {
     private static final long PRIME = 0x100_0000_01B3L;
@@ -37,13 +43,13 @@ final class MoveChecker {
 
     private record Place(int groupId, int shard) {}
 
-    /** Number of rows and an order-free hash of them. */
+    /** The row count of a shard and an order-independent hash of its rows. */
     private record Content(long rows, long hash) {}
 
-    /** What was sealed, and where it stands among all versions of its points. */
+    /** The content of a shard when it was sealed, and the position of the seal in version order. */
     private record Sealed(Content content, long position) {}
 
-    /** From an index of a group's log on: its epoch of the shard, or the position that nothing is written behind. */
+    /** A group's epoch for a shard from some log index onward, and the fixed read position if writes are frozen. */
     private record Since(long epoch, long frozenAt) {
         private static final long WRITTEN = -1;
 
@@ -65,8 +71,10 @@ final class MoveChecker {
     private long aborts;
 
     /**
-     * @param groups number of groups, group 0 among them
-     * @param first  table that the cluster is formed with
+     * Creates a checker.
+     *
+     * @param groups number of groups, including the metadata group
+     * @param first shard table at bootstrap
      */
     MoveChecker(int groups, ShardTable first) {
         this.first = first;
@@ -86,7 +94,7 @@ final class MoveChecker {
         return aborts;
     }
 
-    /** A node applied the commands of an entry. Only the first that comes to an index has anything to tell. */
+    /** Checks the commands of an applied entry. Only the first replica to reach each index is checked. */
     void applied(int groupId, long index, List<MoveCommand> commands, StateMachine state) {
         if (index <= newest[groupId]) {
             return;
@@ -111,7 +119,7 @@ final class MoveChecker {
                     commits += now.state() == MigrationRecord.State.COMMITTED ? 1 : 0;
                     aborts += now.state() == MigrationRecord.State.ABORTED ? 1 : 0;
                 } else if (before != now.state()) {
-                    throw broken(command, "was " + before + " and is " + now.state());
+                    throw broken(command, "changed from " + before + " to " + now.state());
                 }
             }
         }
@@ -129,11 +137,10 @@ final class MoveChecker {
         if (now.size() > 1 || (!now.isEmpty() && !now.equals(reads))) {
             throw new Violation(
                     Violation.Rule.ONE_OWNER,
-                    "shard " + shard + " takes writes in groups " + now + " and answers reads in groups " + reads
-                            + " after entry " + index + " of group " + groupId + ", " + command);
+                    "shard " + shard + " is writable in groups " + now + " and readable in groups " + reads + " after entry " + index + " of group " + groupId + ", " + command);
         }
         if (shards.views(shard).destination().check() == DestinationView.Check.DIFFERENT) {
-            throw broken(command, "has a copy that was said to be complete, and differs from what was sealed");
+            throw broken(command, "has a copy that was reported complete but differs from the sealed source");
         }
         if (epochs[groupId][shard] != shards.shardEpoch(shard)) {
             epochs[groupId] = epochs[groupId].clone();
@@ -155,7 +162,7 @@ final class MoveChecker {
             Sealed there = sealed.get(move);
             Content here = content(shard, state);
             if (there == null || !here.equals(there.content())) {
-                throw broken(command, "was sealed with " + there + " and is owned with " + here);
+                throw broken(command, "sealed " + there + ", but the new owner has " + here);
             }
             ofGroup.put(index, new Since(epoch, there.position()));
         }
@@ -208,17 +215,20 @@ final class MoveChecker {
         return hash ^ hash >>> 29;
     }
 
-    /** Returns the epochs of all shards as a group has them after all that was applied of it anywhere. */
+    /** Returns the group's shard epochs at the highest index that any replica has applied. */
     long[] epochsOf(int groupId) {
         return epochs[groupId];
     }
 
-    /** Returns the version that an entry gives to a point. */
+    /** Returns the version that the entry at {@code index} assigns to a point. */
     long versionOf(long[] epochsThen, int collectionId, long key, long index) {
         return OwnedShards.versionOf(epochsThen[shardOf(collectionId, 0, key)], index);
     }
 
-    /** Returns where an index of a group's log stands among all versions of a point; 0 if the group did not own it then. */
+    /**
+     * Maps a group's log index to a position in the point's version order; 0 if the group had not yet owned the
+     * shard.
+     */
     long position(int groupId, int collectionId, long key, long index) {
         int shard = shardOf(collectionId, 0, key);
         TreeMap<Long, Since> since = owned.get(new Place(groupId, shard));
@@ -229,7 +239,9 @@ final class MoveChecker {
         return first.groupOf(shard) == groupId ? index : 0;
     }
 
-    /** At the end, on a replica that has applied everything: what it owns is what the table says, and nothing is left over. */
+    /**
+     * Checks that a fully caught-up replica owns exactly the shards in the table and has no leftover migration state.
+     */
     void checkEnd(int nodeId, int groupId, ShardTable table, StateMachine state) {
         OwnedShards shards = (OwnedShards) state.commands();
         for (int shard = 0; shard < table.shardCount(); shard++) {
@@ -242,8 +254,7 @@ final class MoveChecker {
             if (holding.acceptsWrites() != isOwner || !isAtRest) {
                 throw new Violation(
                         Violation.Rule.HANDOFF,
-                        "all migrations are over, the table gives shard " + shard + " to group " + table.groupOf(shard)
-                                + ", and node " + nodeId + " has in group " + groupId + " " + shards.views(shard));
+                        "all migrations have finished and shard " + shard + " is assigned to group " + table.groupOf(shard) + ", but node " + nodeId + " has unexpected state in group " + groupId + ": " + shards.views(shard));
             }
         }
         for (Collection collection : state.catalog().all()) {
@@ -258,8 +269,7 @@ final class MoveChecker {
                 if (visit == PointReader.Visit.POINT && table.groupOf(shard) != groupId) {
                     throw new Violation(
                             Violation.Rule.HANDOFF,
-                            "node " + nodeId + " has a row of shard " + shard + " in group " + groupId
-                                    + ", whose owner is group " + table.groupOf(shard));
+                            "node " + nodeId + " has a row of shard " + shard + " in group " + groupId + ", but the shard is owned by group " + table.groupOf(shard));
                 }
             }
         }

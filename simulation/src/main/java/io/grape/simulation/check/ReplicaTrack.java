@@ -20,7 +20,10 @@ import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What one node's log of a group was after its last turn, and what its disk must give back. */
+/**
+ * Tracks one replica's log and the synced state that must survive a crash, and checks truncations and recovery
+ * against them.
+ */
 final class ReplicaTrack {
     private static final int MAX_PAYLOAD_BYTES = 8 << 10;
     private static final long PRIME = 0x100_0000_01B3L;
@@ -63,9 +66,9 @@ final class ReplicaTrack {
         return before;
     }
 
-    /** Returns the members before the last turn. */
+    /** Returns the membership at the start of the last duty cycle. */
     Membership membersBefore() {
-        return Objects.requireNonNull(membersBefore, "no turn yet");
+        return Objects.requireNonNull(membersBefore, "no duty cycle has run yet");
     }
 
     long checkedCommit() {
@@ -85,18 +88,17 @@ final class ReplicaTrack {
         membersBefore = node.raft(groupId).membership();
     }
 
-    /** Compares what was recovered with what the disk was told to keep. */
+    /** Checks the recovered log and hard state against the state at the last sync. */
     void started() {
         GroupLog recovered = node.log(groupId);
         HardState state = recovered.hardState();
         for (long index = Math.max(disk.first(), recovered.firstIndex()); index <= disk.last(); index++) {
-            // A conflict may have been resolved since the last force, and that write may have survived.
+            // A conflicting entry may have been overwritten since the last sync, and that write may have survived.
             boolean isReplaced = !log.holds(index, disk.term(index));
             if (recovered.termAt(index) != disk.term(index) && !isReplaced) {
                 throw new Violation(
                         FORCED_IS_KEPT,
-                        "node " + nodeId() + " came back without entry " + index + " of term " + disk.term(index)
-                                + ", which was forced; its log ends at " + recovered.lastIndex());
+                        "node " + nodeId() + " restarted without synced entry " + index + " of term " + disk.term(index) + "; its last index is " + recovered.lastIndex());
             }
         }
         boolean isVoteKept = state.term() > diskState.term()
@@ -105,7 +107,7 @@ final class ReplicaTrack {
         if (state.term() < diskState.term() || !isVoteKept || recovered.firstIndex() < disk.first()) {
             throw new Violation(
                     FORCED_IS_KEPT,
-                    "node " + nodeId() + " came back with " + state + " after " + diskState + " was forced");
+                    "node " + nodeId() + " restarted with " + state + " after syncing " + diskState);
         }
         checkedCommit = 0;
         log.bounds(recovered.firstIndex(), recovered.firstIndex() - 1);
@@ -115,7 +117,7 @@ final class ReplicaTrack {
         forced();
     }
 
-    /** Looks at what changed in the log since the last time. */
+    /** Updates the shadow log with the changes since the last call, and checks them. */
     void follow() {
         GroupLog now = node.log(groupId);
         long first = now.firstIndex();
@@ -142,11 +144,11 @@ final class ReplicaTrack {
     private void removed(long from) {
         RaftGroup raft = node.raft(groupId);
         if (before.role() == Role.LEADER && raft.role() == Role.LEADER && before.term() == raft.term()) {
-            throw new Violation(LEADER_APPEND_ONLY, "node " + nodeId() + " leads and removed entry " + from);
+            throw new Violation(LEADER_APPEND_ONLY, "node " + nodeId() + " truncated entry " + from + " while leader");
         }
         if (from <= before.commitIndex()) {
             throw new Violation(
-                    REPLICA_INVARIANT, "node " + nodeId() + " removed entry " + from + ", which was committed");
+                    REPLICA_INVARIANT, "node " + nodeId() + " truncated committed entry " + from);
         }
     }
 
@@ -167,13 +169,13 @@ final class ReplicaTrack {
         return hash;
     }
 
-    /** All that is written is on the platters. What is only staged is not. */
+    /** Marks all written entries as durable. Entries that are only staged are excluded. */
     void forced() {
         follow();
         GroupLog now = node.log(groupId);
         boolean isStaged = node.hasStaged();
         long written = now.writtenIndex();
-        // A compaction may be among what is staged, and then the disk still has the entries that it lets go.
+        // The staged operations may include a compaction, in which case the disk still has the compacted entries.
         long first = isStaged ? Math.min(disk.first(), log.first()) : log.first();
         boolean isReplaced = isStaged && log.last() < log.first();
         if (!isReplaced) {

@@ -1,48 +1,50 @@
 package io.grape.simulation.check;
 
-/** A rule was broken. Ends a run. */
+/** Thrown when an invariant is violated. Ends the simulation run. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What was broken. */
+    /** The properties that the simulator checks. */
     public enum Rule {
-        /** At most one leader a term. */
+        /** At most one leader is elected per term. */
         ELECTION_SAFETY,
         /** A leader never removes or replaces its entries. */
         LEADER_APPEND_ONLY,
-        /** Equal index and term mean equal logs up to there. */
+        /** Logs that contain an entry with the same index and term are identical up to that entry. */
         LOG_MATCHING,
-        /** A leader holds all that was committed before its term. */
+        /** A leader's log contains every entry committed in earlier terms. */
         LEADER_COMPLETENESS,
-        /** No two replicas apply different entries at an index, nor differ in the state after it. */
+        /** All replicas apply the same entry at each index and reach the same state. */
         STATE_MACHINE_SAFETY,
-        /** What is committed is on the disks of a quorum. */
+        /** Every committed entry is durable on a quorum. */
         COMMITTED_IS_DURABLE,
-        /** A disk gives back what was forced. */
+        /** Synced data survives a restart. */
         FORCED_IS_KEPT,
-        /** A vote, a term, a commit never go back. */
+        /** A replica never reverts its vote, term or commit index. */
         REPLICA_INVARIANT,
-        /** A write is carried out once. */
+        /** Each write is executed only once. */
         EXACTLY_ONCE,
-        /** An acknowledged write is in the log at the position that was told. */
+        /** An acknowledged write is committed at the index reported to the client. */
         ACKNOWLEDGED_IS_COMMITTED,
-        /** At most one group takes writes for a shard. */
+        /** At most one group accepts writes for a shard. */
         ONE_OWNER,
-        /** What moves arrives whole, what is closed stays closed, what is over leaves nothing behind. */
+        /** A migration copies all rows, never changes its outcome, and leaves no residual state. */
         HANDOFF,
-        /** What clients saw can be explained by some order. */
+        /** The client history is linearizable. */
         LINEARIZABILITY,
         /** A healed cluster makes progress. */
         LIVENESS,
-        /** A node threw what it must not throw, or refused to start for no reason. */
+        /** A node never throws an unexpected exception or reports corruption on an intact disk. */
         NODE_FAILURE
     }
 
     private final Rule rule;
 
     /**
-     * @param rule that was broken
-     * @param what shows it
+     * Creates a violation.
+     *
+     * @param rule the violated invariant
+     * @param what description of the evidence
      */
     public Violation(Rule rule, String what) {
         super(rule + ": " + what);
@@ -50,16 +52,18 @@ public final class Violation extends RuntimeException {
     }
 
     /**
-     * @param rule  that was broken
-     * @param what  shows it
-     * @param cause thrown by a node
+     * Creates a violation with a cause.
+     *
+     * @param rule the violated invariant
+     * @param what description of the evidence
+     * @param cause exception thrown by a node
      */
     public Violation(Rule rule, String what, Throwable cause) {
         super(rule + ": " + what, cause);
         this.rule = rule;
     }
 
-    /** Returns the rule that was broken. */
+    /** Returns the violated invariant. */
     public Rule rule() {
         return rule;
     }

@@ -1,8 +1,9 @@
 /**
- * What must hold of a simulated cluster after every step: the safety properties of the Raft paper, figure 3, durability on a
- * quorum of disks, equal states, and no acknowledged write lost.
+ * Invariant checkers that run after every simulation step. They cover the safety properties in figure 3 of the Raft
+ * paper, durability on a quorum, state machine equality and the preservation of acknowledged writes.
  *
- * <p>Looks at nodes from outside and keeps a memory of all that ever was.
+ * <p>The checkers observe nodes externally and retain the history of the whole run. Single-threaded. Start reading at
+ * {@link io.grape.simulation.check.ClusterChecker}.
  */
 @NullMarked
 package io.grape.simulation.check;

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Runs seeds one after the other until one fails, and says how far it is. */
+/** Runs seeds sequentially until one fails, and prints progress and results. */
 final class SeedRunner {
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MINIMIZING_RUNS = 200;
@@ -27,8 +27,10 @@ final class SeedRunner {
     private final LongSupplier nanoClock;
 
     /**
-     * @param out       for people
-     * @param nanoClock of this machine, for the speed
+     * Creates a runner.
+     *
+     * @param out destination of human-readable output
+     * @param nanoClock real clock, used to report progress and speed
      */
     SeedRunner(SimulationConfig config, PrintWriter out, LongSupplier nanoClock) {
         this.config = config;
@@ -37,7 +39,7 @@ final class SeedRunner {
         this.nanoClock = nanoClock;
     }
 
-    /** Returns whether every rule held in all of them. */
+    /** Runs a range of seeds and returns whether all passed. */
     boolean run(long from, int seeds) {
         long startNs = nanoClock.getAsLong();
         long toldNs = startNs;
@@ -61,10 +63,10 @@ final class SeedRunner {
     }
 
     /**
-     * Runs one seed after the other, each with the script of the next step.
+     * Runs each per-step crash script with its own seed.
      *
-     * @param from number of the first script, from 1, and its seed: a long walk can go on where it was ended
-     * @return whether every rule held in all of them
+     * @param from 1-based number of the first script, which is also its seed; allows resuming an interrupted sequence
+     * @return whether all runs passed
      */
     boolean runEachStep(long from) {
         long startNs = nanoClock.getAsLong();
@@ -90,13 +92,13 @@ final class SeedRunner {
             }
         }
         if (!missed.isEmpty()) {
-            out.println("runs that never came to their step, which --walk would wait for: " + missed);
+            out.println("Runs that did not reach their step (use --crash-each-step to wait for every step): " + missed);
         }
         good(total);
         return true;
     }
 
-    /** Returns whether every rule held in the walks of all seeds. */
+    /** Runs a crash-point sweep for each seed and returns whether all passed. */
     boolean walk(long from, int seeds) {
         RunCounts total = RunCounts.ZERO;
         int cuts = Simulation.cutsOfWalk();
@@ -107,8 +109,8 @@ final class SeedRunner {
             total = total.plus(result.counts());
             Violation violation = result.violation();
             if (violation != null) {
-                out.println("seed " + seed + " broke a rule: " + violation.getMessage());
-                out.println("again: ./grape simulate --walk --seed " + seed + options());
+                out.println("Seed " + seed + " failed: " + violation.getMessage());
+                out.println("To reproduce: ./grape simulate --crash-each-step --seed " + seed + options());
                 out.flush();
                 return false;
             }
@@ -117,7 +119,7 @@ final class SeedRunner {
         return true;
     }
 
-    /** Says now and then how far a walk is. */
+    /** Periodically prints the progress of a crash-point sweep. */
     private final class WalkProgress {
         private final long seed;
         private final int cuts;
@@ -138,7 +140,7 @@ final class SeedRunner {
 
         void tell() {
             toldNs = nanoClock.getAsLong();
-            out.println("seed " + seed + ": " + done + " of " + cuts + " power cuts");
+            out.println("Seed " + seed + ": " + done + " of " + cuts + " crash points");
             out.flush();
         }
     }
@@ -146,9 +148,7 @@ final class SeedRunner {
     private void good(RunCounts total) {
         out.printf(
                 Locale.ROOT,
-                "every rule held: %,d log entries, %,d acknowledged writes, %,d answers, %,d elections, %,d starts of a node, "
-                        + "%,d snapshots installed, %,d shards moved and %,d hand-offs given up, %,d replicas moved, "
-                        + "%,d faults at a step of a move%n",
+                "All checks passed: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, " + "%,d node starts, %,d snapshots installed, %,d migrations committed, " + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults%n",
                 total.committed(),
                 total.acknowledged(),
                 total.operations(),
@@ -167,7 +167,7 @@ final class SeedRunner {
         double minutes = Math.max(1, elapsedNs) / 6e10;
         out.printf(
                 Locale.ROOT,
-                "seeds %d of %d, %.2f simulated hours, %.2f a minute, %,d steps%n",
+                "Seeds %d of %d, %.2f simulated hours, %.2f per minute, %,d steps%n",
                 done,
                 seeds,
                 simulatedHours,
@@ -181,14 +181,14 @@ final class SeedRunner {
         if (violation == null) {
             return;
         }
-        out.println("seed " + failed.seed() + " broke a rule: " + violation.getMessage());
-        out.println("looking for the faults that it takes ...");
+        out.println("Seed " + failed.seed() + " failed: " + violation.getMessage());
+        out.println("Minimizing the fault script...");
         out.flush();
         RunResult smallest = simulation.minimize(failed, MINIMIZING_RUNS);
-        out.println(smallest.script().size() + " of " + failed.script().size() + " faults are enough:");
+        out.println(smallest.script().size() + " of " + failed.script().size() + " faults reproduce the failure:");
         tell(smallest);
-        out.println("again: ./grape simulate --seed " + failed.seed() + options());
-        out.println("with the faults above in a file: add --script FILE");
+        out.println("To reproduce: ./grape simulate --seed " + failed.seed() + options());
+        out.println("To use the minimized script, save the faults above to a file and add --script FILE");
         out.flush();
     }
 
@@ -203,22 +203,21 @@ final class SeedRunner {
         PlacementConfig placement = config.placement();
         return placement.isOn()
                 ? " --joins " + placement.joins() + " --leaves " + placement.leaves() + " --replicas "
-                        + placement.replicas() + " --replica-moves " + placement.moves() + " --guests "
+                        + placement.replicas() + " --replica-moves " + placement.moves() + " --transient-nodes "
                         + placement.guests()
                 : "";
     }
 
-    /** Prints one run: its faults, what happened last, and how it ended. */
+    /** Prints a run's fault script, most recent events and outcome. */
     void tell(RunResult result) {
         FaultScript script = result.script();
-        out.println(script.size() == 0 ? "no faults" : script);
+        out.println(script.size() == 0 ? "No faults" : script);
         List<String> trace = result.trace();
-        out.println("the last of what happened:");
+        out.println("Most recent events:");
         trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()).forEach(out::println);
         Violation violation = result.violation();
-        out.println(violation == null ? "every rule held" : violation.getMessage());
-        out.println("seed " + result.seed() + ", hash of all events " + Long.toHexString(result.eventHash()) + ", "
-                + result.counts().steps() + " steps");
+        out.println(violation == null ? "All checks passed" : violation.getMessage());
+        out.println("Seed " + result.seed() + ", event hash " + Long.toHexString(result.eventHash()) + ", " + result.counts().steps() + " steps");
         out.flush();
     }
 }

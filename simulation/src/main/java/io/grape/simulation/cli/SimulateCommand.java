@@ -17,123 +17,120 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape simulate}: runs seeded schedules of a whole cluster. */
+/** The {@code grape simulate} command, which runs deterministic cluster simulations. */
 @Command(
         name = "simulate",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs a whole cluster under seeded faults on a virtual network, disk and clock, and checks after every step.",
-            "Exit code 1 if a rule was broken; the seed, the faults that it takes and what happened are printed then."
+            "Simulates a cluster under seeded faults and checks invariants after every step.",
+            "Network, disks and clocks are virtual. On a violation, prints the seed, a minimized " + "fault script and the most recent events, and exits with code 1."
         })
 final class SimulateCommand implements Callable<Integer> {
-    @Option(names = "--seeds", paramLabel = "N", defaultValue = "100", description = "Seeds to run (default: 100)")
+    @Option(names = "--seeds", paramLabel = "N", defaultValue = "100", description = "Number of seeds to run (default: 100)")
     private int seeds;
 
     @Option(
             names = "--from",
             paramLabel = "SEED",
             defaultValue = "1",
-            description = "First of them, with --each-step the number of the first run (default: 1)")
+            description = "First seed, or first run number with --each-step (default: 1)")
     private long from;
 
-    @Option(names = "--seed", paramLabel = "SEED", description = "Runs one seed again, and says what happened in it")
+    @Option(names = "--seed", paramLabel = "SEED", description = "Run a single seed and print its event trace")
     private @Nullable Long seed;
 
-    @Option(names = "--script", paramLabel = "FILE", description = "Faults for --seed in place of the seed's own")
+    @Option(names = "--script", paramLabel = "FILE", description = "Fault script to use with --seed instead of the generated one")
     private @Nullable Path script;
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "Nodes in the cluster (default: 3)")
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "Initial number of nodes (default: 3)")
     private int nodes;
 
     @Option(
             names = "--groups",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Data groups, beside the metadata group (default: 1)")
+            description = "Number of data groups, excluding the metadata group (default: 1)")
     private int groups;
 
     @Option(
             names = "--shards",
             paramLabel = "S",
             defaultValue = "" + SimulationConfig.DEFAULT_SHARDS,
-            description = "Shards, a power of two (default: ${DEFAULT-VALUE})")
+            description = "Number of shards, a power of two (default: ${DEFAULT-VALUE})")
     private int shards;
 
     @Option(
             names = "--moves",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Hand-offs of shards in a run, with faults at their steps (default: ${DEFAULT-VALUE})")
+            description = "Shard migrations per run, with faults injected at their steps (default: ${DEFAULT-VALUE})")
     private int moves;
 
     @Option(
             names = "--joins",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Nodes that are started later and join; needs --replicas (default: ${DEFAULT-VALUE})")
+            description = "Number of nodes that join during a run; requires --replicas (default: ${DEFAULT-VALUE})")
     private int joins;
 
     @Option(
             names = "--leaves",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Nodes that are emptied and removed; needs --replicas (default: ${DEFAULT-VALUE})")
+            description = "Number of nodes to drain and remove; requires --replicas (default: ${DEFAULT-VALUE})")
     private int leaves;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
             defaultValue = "" + PlacementConfig.FIXED_MEMBERS,
-            description = "Replicas of each group, 0 for every node: the nodes place them, with faults at each step"
-                    + " (default: -1, members are what the faults make of them)")
+            description = "Replicas per group, or 0 for one on every node; enables automatic placement" + " (default: -1, only the fault script changes membership)")
     private int replicas;
 
     @Option(
             names = "--replica-moves",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Replicas that are moved by hand; needs --replicas (default: ${DEFAULT-VALUE})")
+            description = "Number of manual replica moves; requires --replicas (default: ${DEFAULT-VALUE})")
     private int replicaMoves;
 
     @Option(
-            names = "--guests",
+            names = "--transient-nodes",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Of the nodes that join, so many leave again soon (default: ${DEFAULT-VALUE})")
+            description = "Number of joining nodes that leave again shortly afterwards (default: ${DEFAULT-VALUE})")
     private int guests;
 
     @Option(
             names = "--each-step",
             description =
-                    "Instead of seeds: a run for each numbered step of a replica move and of a hand-off, each phase and"
-                            + " each victim, whose power is cut; needs --replicas")
+                    "Instead of random faults, cut power in a separate run for each step, phase and victim" + " of a replica move and a shard migration; requires --replicas")
     private boolean eachStep;
 
     @Option(
-            names = "--walk",
+            names = "--crash-each-step",
             description =
-                    "Instead of a seed's faults: a power cut of each victim at each step of a replica move and of a hand-off,"
-                            + " one after the other in one run, which fails if a step does not come; needs --replicas")
+                    "Instead of random faults, cut power to each victim at each step of a replica move and a" + " shard migration in a single run; fails if a step is not reached; requires --replicas")
     private boolean walk;
 
-    @Option(names = "--clients", paramLabel = "N", defaultValue = "3", description = "Clients (default: 3)")
+    @Option(names = "--clients", paramLabel = "N", defaultValue = "3", description = "Number of clients (default: 3)")
     private int clients;
 
     @Option(
             names = "--fault-ms",
             paramLabel = "MS",
             defaultValue = "3000",
-            description = "Virtual time in which faults happen (default: 3000)")
+            description = "Duration of fault injection in virtual milliseconds (default: 3000)")
     private int faultsMs;
 
     @Option(
             names = "--defect",
             defaultValue = "NONE",
-            description = "Builds a defect into every node, to see it found: ${COMPLETION-CANDIDATES}")
+            description = "Deliberate defect to enable in every node, to test the checkers: ${COMPLETION-CANDIDATES}")
     private Defect defect = Defect.NONE;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
@@ -143,7 +140,7 @@ final class SimulateCommand implements Callable<Integer> {
         boolean isGood;
         if (eachStep) {
             if (!config.placement().isOn()) {
-                throw new picocli.CommandLine.ParameterException(spec.commandLine(), "--each-step needs --replicas");
+                throw new picocli.CommandLine.ParameterException(spec.commandLine(), "--each-step requires --replicas");
             }
             isGood = runner.runEachStep(from);
         } else if (walk) {
@@ -164,7 +161,7 @@ final class SimulateCommand implements Callable<Integer> {
         boolean hasFreeNode = replicas > 0 && replicas < Math.min(nodes, nodes + joins - leaves);
         if (groups < 2 || !hasFreeNode) {
             throw new picocli.CommandLine.ParameterException(
-                    spec.commandLine(), "--walk needs two --groups or more, and fewer --replicas than there are nodes");
+                    spec.commandLine(), "--crash-each-step requires at least 2 --groups, and --replicas above 0 and below the node count");
         }
         if (seed == null) {
             return runner.walk(from, seeds);

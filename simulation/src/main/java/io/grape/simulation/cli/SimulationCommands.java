@@ -3,7 +3,7 @@ package io.grape.simulation.cli;
 import io.grape.cli.CommandProvider;
 import java.util.List;
 
-/** Brings {@code grape simulate}. */
+/** Registers the {@code grape simulate} command. */
 public final class SimulationCommands implements CommandProvider {
     @Override
     public List<Object> commands() {

@@ -1,4 +1,4 @@
-/** The commands that the simulator adds to the program. */
+/** The command-line interface of the simulator. */
 @NullMarked
 package io.grape.simulation.cli;
 

@@ -1,139 +1,145 @@
 package io.grape.simulation.fault;
 
 /**
- * Something that is done to the cluster. Components are whole numbers only, so that each is written and read in one way: its
- * name, then its components. Nodes are numbers from 0, clients follow {@link #FIRST_CLIENT}; sets of nodes are bit masks.
+ * A fault or admin operation to inject into the cluster.
+ *
+ * <p>All record components are integers, so every fault has the same text form: its name followed by its components.
+ * Node addresses start at 0 and client addresses at {@link #FIRST_CLIENT}. Sets of nodes are bit masks.
  */
 public sealed interface Fault {
     /** Address of the first client. */
     int FIRST_CLIENT = 100;
 
-    /** The process ends; 1 if the machine's power is cut, 0 if it is killed and the system writes back what it has. */
+    /**
+     * Crashes a node.
+     *
+     * @param power 1 for a power loss, or 0 for a process kill, which preserves the page cache
+     */
     record Crash(int node, int power) implements Fault {}
 
-    /** A process is started, if none runs. */
+    /** Starts the node's process if it is not running. */
     record Restart(int node) implements Fault {}
 
-    /** The process does nothing for a while. */
+    /** Suspends the node's process for the given duration. */
     record Pause(int node, int ms) implements Fault {}
 
-    /** The machine's clock jumps ahead, as after a suspension. */
+    /** Moves the node's clock forward, as after a machine suspension. */
     record ClockJump(int node, int ms) implements Fault {}
 
-    /** The machine's clock runs too fast or too slow from now on, in parts of a million. */
+    /** Sets the drift of the node's clock in parts per million. */
     record ClockDrift(int node, int perMillion) implements Fault {}
 
-    /** The nodes in the mask and the others cannot reach each other. */
+    /** Partitions the nodes in the mask from all other nodes. */
     record Partition(int mask) implements Fault {}
 
-    /** Nothing gets through from one address to another, in that direction. */
+    /** Drops all packets from one address to another, in that direction only. */
     record Cut(int from, int to) implements Fault {}
 
-    /** All links work again. */
+    /** Restores all links that were cut or partitioned. */
     record Mend() implements Fault {}
 
-    /** All links lose, double and reorder packets, out of a thousand, and take up to so long. */
+    /** Sets the loss, duplication and reordering rates (per thousand packets) and the maximum delay of all links. */
     record Weather(int lost, int doubled, int reordered, int maxDelayUs) implements Fault {}
 
-    /** What is on its way is lost in both directions; what follows are new streams. */
+    /** Resets a connection: drops in-flight packets in both directions and starts new streams. */
     record Reset(int one, int other) implements Fault {}
 
-    /** The next force of the node's disk fails. */
+    /** Fails the next sync on the node's disk. */
     record FailForce(int node) implements Fault {}
 
-    /** Forces of the node's disk take so much longer; 0 for none. */
+    /** Adds a delay to every sync on the node's disk; 0 removes the delay. */
     record SlowForce(int node, int ms) implements Fault {}
 
-    /** The node's disk has no room left; 0 if it has again. */
+    /** Marks the node's disk as full (1) or frees it again (0). */
     record FullDisk(int node, int full) implements Fault {}
 
-    /** A bit of what the node's disk holds durably is flipped, where something later proves that it is not a torn tail. */
+    /** Flips a durable bit on a stopped node's disk, at a position where later data rules out a torn write. */
     record FlipBit(int node) implements Fault {}
 
-    /** Whoever leads is asked to hand over to the node. */
+    /** Requests a leadership transfer to the node in every group. */
     record Transfer(int node) implements Fault {}
 
-    /** Group 0 is asked to hand a shard to a group, or to the next one if that group has it. */
+    /** Requests migration of a shard to a group, or to the next group if that group already owns it. */
     record Move(int shard, int group) implements Fault {}
 
-    /** Group 0 is asked to give up the hand-off of a shard. */
+    /** Requests an abort of the shard's migration. */
     record GiveUp(int shard) implements Fault {}
 
     /**
-     * From now on the first hand-off that comes to a step is hit once: {@link #CRASH} ends processes, which start again after a
-     * while, {@link #GIVE_UP} asks group 0 to abort it.
+     * Arms a one-shot fault that triggers when any shard migration next reaches the given step.
      *
-     * @param step    numbers as in {@code MoveStep}
-     * @param applied 0: as soon as the step stands in a log, 1: as soon as a replica has applied it
-     * @param what    {@link #GIVE_UP} or {@link #CRASH}
-     * @param victim  {@link #SOURCE_LEADER}, {@link #DESTINATION_LEADER}, {@link #METADATA_LEADER}, {@link #WHO_SAW_IT} or {@link #EVERYONE}
-     * @param power   as in {@link Crash}
-     * @param downMs  until the start
+     * @param step step number, as defined by {@code MoveStep}
+     * @param applied 0 to trigger when the step is first appended to a log, 1 when it is first applied
+     * @param what {@link #GIVE_UP} or {@link #CRASH}
+     * @param victim {@link #SOURCE_LEADER}, {@link #DESTINATION_LEADER}, {@link #METADATA_LEADER},
+     *     {@link #WHO_SAW_IT} or {@link #EVERYONE}
+     * @param power see {@link Crash}
+     * @param downMs delay before the victims restart
      */
     record AtStep(int step, int applied, int what, int victim, int power, int downMs) implements Fault {
-        /** Asks for an abort. */
+        /** Requests an abort of the migration. */
         public static final int GIVE_UP = 0;
-        /** Ends processes. */
+        /** Crashes the victims and restarts them later. */
         public static final int CRASH = 1;
-        /** Leader of the group that the shard leaves. */
+        /** The leader of the source group. */
         public static final int SOURCE_LEADER = 0;
-        /** Leader of the group that it comes to. */
+        /** The leader of the destination group. */
         public static final int DESTINATION_LEADER = 1;
-        /** Leader of group 0. */
+        /** The leader of the metadata group. */
         public static final int METADATA_LEADER = 2;
-        /** Who wrote the step into its log, which makes it the coordinator, or who applied it first. */
+        /** The first node to append the step (the coordinator) or to apply it. */
         public static final int WHO_SAW_IT = 3;
         /** All nodes. */
         public static final int EVERYONE = 4;
     }
 
-    /** So many commands of hand-offs of the past come to the leaders of their groups again. */
+    /** Proposes {@code count} earlier migration commands again, simulating delayed duplicates. */
     record Echo(int count) implements Fault {}
 
-    /** Whoever leads is asked to change the members to these. */
+    /** Requests a membership change to the given voters and learners in every group. */
     record Members(int voters, int learners) implements Fault {}
 
-    /** A node that is not there yet is started, and somebody adds it to the cluster. */
+    /** Starts a new node and adds it to the cluster. */
     record Join(int node) implements Fault {}
 
-    /** Somebody empties a node, removes it and switches it off. */
+    /** Drains a node, removes it from the cluster and shuts it down. */
     record Leave(int node) implements Fault {}
 
     /**
-     * Somebody moves a replica of a group by hand.
+     * Requests a manual move of one of a group's replicas.
      *
-     * @param from a node, {@link #LEADER} or {@link #FOLLOWER}
-     * @param to   a node, or {@link #ANYBODY} that has none
+     * @param from source node id, {@link #LEADER} or {@link #FOLLOWER}
+     * @param to target node id or {@link #ANYBODY}
      */
     record MoveReplica(int group, int from, int to) implements Fault {
-        /** Whoever leads the group. */
+        /** The group's current leader. */
         public static final int LEADER = -1;
-        /** A member that does not lead. */
+        /** Any member other than the leader. */
         public static final int FOLLOWER = -2;
-        /** A node without a replica. */
+        /** Any node without a replica of the group. */
         public static final int ANYBODY = -1;
     }
 
     /**
-     * From now on the first replica move that comes to a step is hit once: processes end, and start again after a while.
+     * Arms a one-shot crash that triggers when any replica move next reaches the given step.
      *
-     * @param step    numbers as in {@code ReplicaStage}
-     * @param applied as in {@link AtStep}
-     * @param victim  {@link #GROUP_LEADER}, {@link #WHO_LEAVES}, {@link #WHO_COMES}, {@link #METADATA_LEADER}, {@link #WHO_SAW_IT} or
-     *                {@link #EVERYONE}
-     * @param power   as in {@link Crash}
-     * @param downMs  until the start
+     * @param step step number, as defined by {@code ReplicaStage}
+     * @param applied see {@link AtStep}
+     * @param victim {@link #GROUP_LEADER}, {@link #WHO_LEAVES}, {@link #WHO_COMES}, {@link #METADATA_LEADER},
+     *     {@link #WHO_SAW_IT} or {@link #EVERYONE}
+     * @param power see {@link Crash}
+     * @param downMs delay before the victims restart
      */
     record AtReplicaStep(int step, int applied, int victim, int power, int downMs) implements Fault {
-        /** Leader of the group: the one actor of the move. */
+        /** The group's leader, which drives the move. */
         public static final int GROUP_LEADER = 0;
-        /** Node that the replica leaves. */
+        /** The node that the replica moves from. */
         public static final int WHO_LEAVES = 1;
-        /** Node that it comes to. */
+        /** The node that the replica moves to. */
         public static final int WHO_COMES = 2;
-        /** Leader of group 0. */
+        /** The leader of the metadata group. */
         public static final int METADATA_LEADER = 3;
-        /** Whose log has the step first, or who applied it first. */
+        /** The first node to append or apply the step. */
         public static final int WHO_SAW_IT = 4;
         /** All nodes. */
         public static final int EVERYONE = 5;

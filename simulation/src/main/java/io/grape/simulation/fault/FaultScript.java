@@ -10,15 +10,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * All that goes wrong in a run, in the order of time. As text, a line for each fault: milliseconds, name, numbers.
+ * The faults of a run in time order. The text form has one line per fault: the time in milliseconds, the fault's name
+ * and its integer arguments.
  *
- * @param faults by time
+ * @param faults faults sorted by time
  */
 public record FaultScript(List<TimedFault> faults) {
-    /** Nothing goes wrong. */
+    /** A script without faults. */
     public static final FaultScript EMPTY = new FaultScript(List.of());
 
-    /** Sorts and copies. */
+    /** Copies the faults and sorts them by time. */
     public FaultScript {
         faults = faults.stream()
                 .sorted(Comparator.comparingInt(TimedFault::atMs))
@@ -30,7 +31,7 @@ public record FaultScript(List<TimedFault> faults) {
         return faults.size();
     }
 
-    /** Returns the faults that are not of a kind. */
+    /** Returns a copy without the faults that match the predicate. */
     public FaultScript without(Predicate<Fault> kind) {
         return new FaultScript(
                 faults.stream().filter(timed -> !kind.test(timed.fault())).toList());
@@ -61,9 +62,9 @@ public record FaultScript(List<TimedFault> faults) {
     }
 
     /**
-     * Reads what {@link #toString} wrote; empty lines are skipped.
+     * Parses the format produced by {@link #toString}, skipping blank lines.
      *
-     * @throws IllegalArgumentException naming the line that cannot be read
+     * @throws IllegalArgumentException if a line is invalid; the message includes the line
      */
     public static FaultScript parse(String text) {
         List<TimedFault> faults = new ArrayList<>();
@@ -85,9 +86,9 @@ public record FaultScript(List<TimedFault> faults) {
                 }
             }
         } catch (ReflectiveOperationException | RuntimeException unreadable) {
-            throw new IllegalArgumentException("not a line of a fault script: " + line, unreadable);
+            throw new IllegalArgumentException("invalid fault script line: " + line, unreadable);
         }
-        throw new IllegalArgumentException("no such fault: " + line);
+        throw new IllegalArgumentException("unknown fault type in line: " + line);
     }
 
     private static Fault make(Class<?> type, String[] words) throws ReflectiveOperationException {
@@ -95,7 +96,7 @@ public record FaultScript(List<TimedFault> faults) {
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new);
         if (words.length != types.length + 2) {
-            throw new IllegalArgumentException(name(type) + " takes " + types.length + " numbers");
+            throw new IllegalArgumentException(name(type) + " requires " + types.length + " integer arguments");
         }
         Object[] values = Arrays.stream(words).skip(2).map(Integer::parseInt).toArray();
         Constructor<?> constructor = type.getDeclaredConstructor(types);

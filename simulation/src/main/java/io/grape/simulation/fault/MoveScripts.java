@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Draws hand-offs of shards, and what befalls them at their steps. */
+/** Generates random shard migrations, together with crashes, aborts and command replays that interfere with them. */
 public final class MoveScripts {
     private static final int PER_CENT = 100;
-    /** Before that there is nothing to move. */
+    /** Earliest migration time; there is no data to migrate before it. */
     private static final int FIRST_MS = 250;
 
     private static final int LONGEST_DOWN_MS = 500;
@@ -16,28 +16,28 @@ public final class MoveScripts {
     private final Scale scale;
 
     /**
-     * Numbers that faults are drawn from.
+     * Generator parameters.
      *
-     * @param moves    hand-offs that are asked for
-     * @param shards   that are worth moving
-     * @param groups   data groups
-     * @param steps    numbered steps of a hand-off
-     * @param lengthMs time for all of it
+     * @param moves number of migrations to request
+     * @param shards candidate shards, normally those that the workload uses
+     * @param groups number of data groups
+     * @param steps number of steps in a migration
+     * @param lengthMs duration of the fault injection phase
      */
     public record Scale(int moves, List<Integer> shards, int groups, int steps, int lengthMs) {
-        /** Copies the list. */
+        /** Makes an immutable copy of the shard list. */
         public Scale {
             shards = List.copyOf(shards);
         }
     }
 
-    /** @param random drawn from */
+    /** Creates a generator that takes all random choices from {@code random}. */
     public MoveScripts(SplittableRandom random, Scale scale) {
         this.random = random;
         this.scale = scale;
     }
 
-    /** Draws them. */
+    /** Generates the migrations and their faults, not sorted by time. */
     public List<TimedFault> generate() {
         List<TimedFault> faults = new ArrayList<>();
         for (int i = 0; i < scale.moves(); i++) {

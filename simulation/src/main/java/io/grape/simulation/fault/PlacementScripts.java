@@ -4,42 +4,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Draws nodes that come and go, replicas that somebody moves, and what befalls them at their steps. */
+/** Generates random node joins, node removals and replica moves, together with crashes at their steps. */
 public final class PlacementScripts {
     private static final int PER_CENT = 100;
-    /** Before that the cluster forms. */
+    /** Earliest operation time, which leaves time for the cluster to bootstrap. */
     private static final int FIRST_MS = 250;
 
     private static final int LONGEST_DOWN_MS = 500;
 
-    /** A guest that stays no longer is told to go at any step of its coming. */
+    /** Short enough that a transient node's removal can overlap any step of its join. */
     private static final int LONGEST_STAY_MS = 1_000;
 
     private final SplittableRandom random;
     private final Scale scale;
 
     /**
-     * Numbers that faults are drawn from.
+     * Generator parameters.
      *
-     * @param founders nodes that there are first
-     * @param joins    nodes that come
-     * @param leaves   nodes of the first ones that go
-     * @param moves    replicas that somebody moves
-     * @param guests   nodes that come and go again soon
-     * @param groups   data groups
-     * @param steps    numbered steps
-     * @param lengthMs time for all of it
+     * @param founders number of initial cluster members
+     * @param joins number of nodes that join
+     * @param leaves number of initial members that leave
+     * @param moves number of manual replica moves
+     * @param guests number of joining nodes that leave again shortly afterwards
+     * @param groups number of data groups
+     * @param steps number of placement steps
+     * @param lengthMs duration of the fault injection phase
      */
     public record Scale(
             int founders, int joins, int leaves, int moves, int guests, int groups, int steps, int lengthMs) {}
 
-    /** @param random drawn from */
+    /** Creates a generator that takes all random choices from {@code random}. */
     public PlacementScripts(SplittableRandom random, Scale scale) {
         this.random = random;
         this.scale = scale;
     }
 
-    /** Draws them. */
+    /** Generates the operations and their crashes, not sorted by time. */
     public List<TimedFault> generate() {
         List<TimedFault> faults = new ArrayList<>();
         for (int i = 0; i < scale.joins(); i++) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Draws fault scripts. Each script uses some kinds of fault and leaves others out, because what only one kind can show is
- * drowned by all at once (swarm testing: Groce and others, ISSTA 2012).
+ * Generates random fault scripts. Each script uses a random subset of the fault types, because enabling all of them
+ * at once masks some bugs (swarm testing; Groce et al., ISSTA 2012).
  */
 public final class ScriptGenerator {
     private static final int PER_CENT = 100;
@@ -18,10 +18,12 @@ public final class ScriptGenerator {
     private final List<TimedFault> faults = new ArrayList<>();
 
     /**
-     * @param random   drawn from
-     * @param nodes    in the cluster
-     * @param clients  that there are
-     * @param lengthMs time for faults
+     * Creates a generator.
+     *
+     * @param random source of randomness
+     * @param nodes number of nodes
+     * @param clients number of clients
+     * @param lengthMs duration of the fault injection phase
      */
     public ScriptGenerator(SplittableRandom random, int nodes, int clients, int lengthMs) {
         this.random = random;
@@ -30,7 +32,7 @@ public final class ScriptGenerator {
         this.lengthMs = lengthMs;
     }
 
-    /** Draws a script. One out of ten is quiet: a run without faults must be without faults. */
+    /** Generates a script. One in ten is empty, so that fault-free operation is also tested. */
     public FaultScript generate() {
         if (random.nextInt(10) == 0) {
             return FaultScript.EMPTY;
@@ -194,7 +196,7 @@ public final class ScriptGenerator {
         }
     }
 
-    /** New voters must be learners first, so each change is asked for twice. */
+    /** Requests each change twice, because new voters must be added as learners first. */
     private void memberships() {
         for (int i = times(5); i > 0; i--) {
             int atMs = moment();
@@ -205,7 +207,7 @@ public final class ScriptGenerator {
         }
     }
 
-    /** Never more nodes than a cluster survives the loss of; a damaged node stays away. */
+    /** Corrupts only a minority of the nodes, because a corrupt node may never restart. */
     private void flips() {
         int most = (nodes - 1) / 2;
         int first = node();

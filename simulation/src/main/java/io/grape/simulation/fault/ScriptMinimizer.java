@@ -5,23 +5,25 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Leaves out what a failure does not need: delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing
- * input", 2002), by taking out ever smaller pieces.
+ * Minimizes a failing fault script by removing progressively smaller chunks (delta debugging; Zeller and Hildebrandt,
+ * "Simplifying and isolating failure-inducing input", 2002).
  */
 public final class ScriptMinimizer {
     private final Predicate<FaultScript> fails;
     private int runsLeft;
 
     /**
-     * @param fails   tells whether a run under a script still fails
-     * @param maxRuns runs that may be spent
+     * Creates a minimizer.
+     *
+     * @param fails tests whether a script still reproduces the failure
+     * @param maxRuns maximum number of trial runs
      */
     public ScriptMinimizer(Predicate<FaultScript> fails, int maxRuns) {
         this.fails = fails;
         this.runsLeft = maxRuns;
     }
 
-    /** Returns a script that still fails, and from which no single fault can be taken if the runs sufficed. */
+    /** Returns a script that still fails. Unless the run limit was reached, no single fault can be removed from it. */
     public FaultScript minimize(FaultScript failing) {
         List<TimedFault> kept = new ArrayList<>(failing.faults());
         int piece = Math.max(1, kept.size() / 2);

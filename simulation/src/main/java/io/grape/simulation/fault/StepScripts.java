@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One script for each numbered step of a replica move and of a hand-off, each phase of it and each victim: nodes join and leave, replicas and
- * shards move, and the first that comes to the step loses its victim's power. What comes to a step late in a run may not come to it before
- * the run is healed.
+ * Generates one script per step, phase and victim of a replica move and a shard migration. In each script, nodes join
+ * and leave, replicas and shards move, and the victim loses power when the step first occurs. A late step may not be
+ * reached before the cluster is healed.
  */
 public final class StepScripts {
     private static final int FIRST_MS = 250;
@@ -21,10 +21,12 @@ public final class StepScripts {
     private final int shardSteps;
 
     /**
-     * @param scale      of nodes and replica moves, with the number of steps of these
-     * @param shards     that are worth moving
-     * @param shardMoves hand-offs
-     * @param shardSteps numbered steps of a hand-off
+     * Creates a generator.
+     *
+     * @param scale parameters for joins, removals and replica moves
+     * @param shards candidate shards for migration
+     * @param shardMoves number of migrations per script
+     * @param shardSteps number of steps in a migration
      */
     public StepScripts(PlacementScripts.Scale scale, List<Integer> shards, int shardMoves, int shardSteps) {
         this.scale = scale;
@@ -33,7 +35,7 @@ public final class StepScripts {
         this.shardSteps = shardSteps;
     }
 
-    /** Returns all of them. */
+    /** Returns the scripts for all combinations. */
     public List<FaultScript> all() {
         List<FaultScript> scripts = new ArrayList<>();
         for (int applied = 0; applied <= 1; applied++) {

@@ -1,9 +1,9 @@
 package io.grape.simulation.fault;
 
 /**
- * A fault and its moment.
+ * A fault and its injection time.
  *
- * @param atMs  milliseconds from the start
- * @param fault what is done
+ * @param atMs virtual milliseconds since the start of the run
+ * @param fault the fault to inject
  */
 public record TimedFault(int atMs, Fault fault) {}

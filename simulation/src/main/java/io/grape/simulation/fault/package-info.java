@@ -1,6 +1,6 @@
 /**
- * What goes wrong in a run, as data: a script is a list of timed faults, drawn from a seed, that can be printed, read back, and
- * made smaller. Knows no nodes.
+ * Fault scripts: lists of timed faults that can be generated from a seed, printed, parsed and minimized. Scripts are
+ * plain data; this package does not depend on the simulated nodes.
  */
 @NullMarked
 package io.grape.simulation.fault;

@@ -4,14 +4,14 @@ import io.grape.simulation.linearizability.history.PointKey;
 import java.util.List;
 
 /**
- * What the checker found in a history.
+ * The result of a linearizability check.
  *
- * @param verdict        the worst of all points
- * @param keys           points that were checked
- * @param operations     operations that constrained something
- * @param configurations configurations that the searches entered
- * @param violations     for each point whose operations no order explains: which, and why, for people
- * @param undecidedKeys  points whose search met its limit; nothing is known of them
+ * @param verdict worst verdict over all points
+ * @param keys number of points checked
+ * @param operations number of operations that constrained the search
+ * @param configurations number of configurations visited
+ * @param violations one counterexample per non-linearizable point
+ * @param undecidedKeys points whose search reached the configuration limit
  */
 public record CheckReport(
         Verdict verdict,
@@ -20,21 +20,21 @@ public record CheckReport(
         long configurations,
         List<Violation> violations,
         List<PointKey> undecidedKeys) {
-    /** What is known of a history. */
+    /** The verdict on a history. */
     public enum Verdict {
-        /** Some order explains every answer. */
+        /** A valid linearization exists for every point. */
         LINEARIZABLE,
-        /** A search met its limit; no violation was found elsewhere. */
+        /** The search reached its limit for some point, and no violation was found for the others. */
         UNDECIDED,
-        /** No order explains the answers. */
+        /** At least one point has no valid linearization. */
         NOT_LINEARIZABLE
     }
 
     /**
-     * A point whose operations no order explains.
+     * A point with no valid linearization.
      *
-     * @param key         the point
-     * @param explanation the fewest operations that show it, and how far an order gets; several lines
+     * @param key the point's id
+     * @param explanation multi-line text with a minimized counterexample and its longest valid partial order
      */
     public record Violation(PointKey key, String explanation) {}
 
@@ -44,7 +44,7 @@ public record CheckReport(
         undecidedKeys = List.copyOf(undecidedKeys);
     }
 
-    /** Tells whether every point is linearizable. An undecided history is not. */
+    /** Returns whether every point is linearizable; false for an undecided history. */
     public boolean isLinearizable() {
         return verdict == Verdict.LINEARIZABLE;
     }

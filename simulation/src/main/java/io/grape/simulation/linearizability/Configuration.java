@@ -2,16 +2,16 @@ package io.grape.simulation.linearizability;
 
 import java.util.Arrays;
 
-/**
- * Where a search has been: the operations that were linearized, in whatever order, and the state that they left.
- */
+/** A visited search state: the set of linearized operations, regardless of order, and the resulting point state. */
 final class Configuration {
     private final long[] linearized;
     private final PointState state;
     private final int hash;
 
     /**
-     * @param linearized one bit for each operation; copied
+     * Creates a configuration.
+     *
+     * @param linearized bit set with one bit per operation; copied
      */
     Configuration(long[] linearized, PointState state) {
         this.linearized = linearized.clone();

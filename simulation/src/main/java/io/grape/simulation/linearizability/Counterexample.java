@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The fewest operations of a point that no order explains, as text.
+ * Minimizes and formats the non-linearizable history of one point.
  *
- * <p>First the history is cut at the answer that no order got past: calls that were open then become unanswered, later
- * ones go. Then operations are left out one by one as long as the rest stays impossible. Only those are left out
- * without which nothing new becomes impossible: reads, refusals, and writes that no other answer can have met. So what is
- * left is wrong for a reason that the whole history has too.
+ * <p>The history is first truncated at the earliest response that could not be linearized: writes pending at that
+ * time get an unknown outcome, and later operations are dropped. Operations are then removed one at a time while the
+ * rest remains non-linearizable. Only reads, rejected writes and writes that no other operation could have observed
+ * are removed, so minimization never introduces a violation that the full history lacks.
  */
 final class Counterexample {
-    /** A smaller history may be harder to search than the whole one; then the operation stays. */
+    /** Search limit per removal. A smaller history can be harder to search; the operation is then retained. */
     private static final int MAX_CONFIGURATIONS = 20_000;
 
-    /** Above this many operations, only the cut is made: each one left out costs a search. */
+    /** Longer histories are only truncated, because each removal costs a search. */
     private static final int MAX_OPERATIONS_TO_SHRINK = 500;
 
     private final Positions positions;
@@ -33,7 +33,7 @@ final class Counterexample {
         this.positions = positions;
         List<Operation> smallest = cut(history, failed.furthestAnswer());
         if (!isImpossible(smallest)) {
-            // The limit was met, or the history is too hard for it: the whole is shown.
+            // The violation was not confirmed within the search limit, so report the full history.
             smallest = new ArrayList<>(history);
         } else if (smallest.size() <= MAX_OPERATIONS_TO_SHRINK) {
             shrink(smallest);
@@ -79,7 +79,7 @@ final class Counterexample {
         return others.stream().noneMatch(other -> mayShow(other, operation, write));
     }
 
-    /** Tells whether an operation's answer may depend on what a write did. */
+    /** Returns whether the response to {@code other} could depend on the write. */
     private static boolean mayShow(Operation other, Operation operation, Call.Write write) {
         return switch (other.outcome()) {
             case Outcome.Missing _ -> write instanceof Call.Delete;
@@ -113,7 +113,7 @@ final class Counterexample {
         StringBuilder text = new StringBuilder()
                 .append("point ")
                 .append(blocked.key())
-                .append(" is not linearizable: no order of these operations explains the answer to operation ")
+                .append(" is not linearizable: no order of these operations explains the response to operation ")
                 .append(blocked.id());
         for (Operation operation : operations) {
             text.append("\n  ")
@@ -125,7 +125,7 @@ final class Counterexample {
                 .collect(Collectors.joining(", "));
         return text.append("\n  longest order: ")
                 .append(order.isEmpty() ? "none" : order)
-                .append("; the point is then ")
+                .append("; resulting state: ")
                 .append(search.furthestState())
                 .toString();
     }

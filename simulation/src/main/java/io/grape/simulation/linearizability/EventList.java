@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The calls and answers of one point's operations in the order of time, as a doubly linked list. A linearized operation
- * is lifted out of it in constant time, and returned in constant time as long as this happens in the opposite order.
+ * The call and response events of one point, as a doubly linked list in time order. A linearized operation is lifted
+ * out in constant time, and restored in constant time provided that restores happen in reverse order.
  *
- * <p>Calls come before answers of the same time, so that the two count as concurrent; reads at a position come
- * before everything, because they may be stale without bound.
+ * <p>Calls sort before responses with the same timestamp, so the operations count as concurrent. Calls of stale reads
+ * sort before all other events, because their staleness is unbounded.
  */
 final class EventList {
     private final int operations;
     private final int head;
     private final int[] next;
     private final int[] previous;
-    /** Place of each operation's answer in the order of time. */
+    /** Rank of each operation's response in time order. */
     private final int[] answerRank;
 
     EventList(List<Operation> history) {
@@ -63,7 +63,7 @@ final class EventList {
         return next[head];
     }
 
-    /** Returns the event after another. */
+    /** Returns the successor of an event. */
     int after(int event) {
         return next[event];
     }
@@ -77,12 +77,12 @@ final class EventList {
         return event < operations ? event : event - operations;
     }
 
-    /** Returns the place of an operation's answer among all events. */
+    /** Returns the rank of an operation's response among all events. */
     int answerRank(int operation) {
         return answerRank[operation];
     }
 
-    /** Returns the operation whose answer comes first, or -1. */
+    /** Returns the remaining operation with the earliest response, or -1 if there is none. */
     int firstAnswered() {
         int event = next[head];
         while (event != head && isCall(event)) {
@@ -91,7 +91,7 @@ final class EventList {
         return event == head ? -1 : operation(event);
     }
 
-    /** Takes an operation's call and answer out. */
+    /** Removes an operation's call and response from the list. */
     void lift(int operation, boolean answered) {
         unlink(operation);
         if (answered) {
@@ -99,7 +99,7 @@ final class EventList {
         }
     }
 
-    /** Puts back what was lifted last. */
+    /** Restores the most recently lifted operation. */
     void unlift(int operation, boolean answered) {
         if (answered) {
             relink(operations + operation);

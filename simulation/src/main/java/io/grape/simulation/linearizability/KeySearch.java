@@ -14,26 +14,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for an order of one point's operations: depth first, without recursion. Used once.
+ * An iterative depth-first search for a linearization of one point's operations. Each instance runs once.
  *
- * <p>At each configuration the answer that comes next in time says what is needed: its operation must be linearized now,
- * after as many of the other calls before that answer as it takes. So its operation is tried first, then each of the
- * others. A read that leaves the state as it is, is taken without an alternative: whatever could be done instead of it
- * can be done after it.
+ * <p>In each configuration, the operation with the earliest remaining response must be linearized next, possibly
+ * after other operations called before that response. The search therefore tries that operation first, then the
+ * others. A read that leaves the state unchanged is linearized without trying alternatives, because every alternative
+ * remains possible after it.
  */
 final class KeySearch {
-    /** How a search ended. */
+    /** The result of a search. */
     enum Result {
         LINEARIZABLE,
         NOT_LINEARIZABLE,
-        /** The limit came first. */
+        /** The configuration limit was reached. */
         UNDECIDED
     }
 
-    /** An operation that may come next, with the version that it is given. */
+    /** A candidate for the next operation, and the version to assign to it. */
     private record Choice(int operation, long version) {}
 
-    /** A configuration on the way that is being tried: what it was, what is left to try, what was tried last. */
+    /** A search stack frame: the point state, its candidate operations and the current choice. */
     private static final class Frame {
         private final PointState state;
         private final List<Choice> choices;
@@ -68,8 +68,10 @@ final class KeySearch {
     private @Nullable Operation furthestAnswer;
 
     /**
-     * @param operations        of one point, without those that constrain nothing ({@link #constrains})
-     * @param maxConfigurations when more were entered, the search gives up
+     * Creates a search.
+     *
+     * @param operations operations of one point, filtered by {@link #constrains}
+     * @param maxConfigurations number of visited configurations above which the result is undecided
      */
     KeySearch(List<Operation> operations, Positions positions, int maxConfigurations) {
         this.operations = operations;
@@ -83,7 +85,7 @@ final class KeySearch {
         }
     }
 
-    /** Tells whether an operation matters: not if it certainly did nothing, nor if it is a read without an answer. */
+    /** Returns whether an operation constrains the search. Definite failures and reads without a response do not. */
     static boolean constrains(Operation operation) {
         boolean unansweredRead = !operation.isAnswered() && !(operation.call() instanceof Call.Write);
         return !(operation.outcome() instanceof Outcome.Failed) && !unansweredRead;
@@ -142,7 +144,10 @@ final class KeySearch {
         state = frame.state;
     }
 
-    /** The operation whose answer is next, the other answered ones called before that answer, then the unanswered ones. */
+    /**
+     * Returns the candidates in order: the operation with the earliest response, other completed operations called
+     * before that response, then pending ones.
+     */
     private List<Choice> choices() {
         List<Choice> choices = new ArrayList<>();
         int needed = events.firstAnswered();
@@ -170,7 +175,10 @@ final class KeySearch {
         }
     }
 
-    /** The answer that no configuration got past is the first one that makes the history impossible. */
+    /**
+     * Records the furthest response reached. If the search fails, this is the first response that makes the history
+     * non-linearizable.
+     */
     private void noteHowFar() {
         int blocked = events.firstAnswered();
         int rank = events.answerRank(blocked);
@@ -190,12 +198,12 @@ final class KeySearch {
         furthestOrder = order;
     }
 
-    /** Returns the number of configurations entered. */
+    /** Returns the number of configurations visited. */
     int configurations() {
         return entered.size();
     }
 
-    /** Returns the operation whose answer no order got past. */
+    /** Returns the operation whose response could not be linearized. */
     Operation furthestAnswer() {
         if (furthestAnswer == null) {
             throw new IllegalStateException("the search did not fail");
@@ -203,12 +211,12 @@ final class KeySearch {
         return furthestAnswer;
     }
 
-    /** Returns the longest order found up to that answer. */
+    /** Returns the longest valid order found before the blocking response. */
     List<Operation> furthestOrder() {
         return furthestOrder;
     }
 
-    /** Returns the state that the longest order leaves. */
+    /** Returns the point state after the longest valid order. */
     PointState furthestState() {
         return furthestState;
     }

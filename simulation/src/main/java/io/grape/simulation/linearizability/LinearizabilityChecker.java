@@ -8,20 +8,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks histories; see the package for what that means. Keeps nothing between checks; any thread. */
+/** Checks histories for linearizability, as defined in the package documentation. Stateless and thread-safe. */
 public final class LinearizabilityChecker {
-    /** Configurations that a point's search may enter unless told otherwise; at some 150 bytes each. */
+    /** Default limit on visited configurations per point. Each takes about 150 bytes. */
     public static final int DEFAULT_MAX_CONFIGURATIONS = 1_000_000;
 
     private final int maxConfigurations;
 
-    /** Makes a checker with the default limit. */
+    /** Creates a checker with the default limit. */
     public LinearizabilityChecker() {
         this(DEFAULT_MAX_CONFIGURATIONS);
     }
 
     /**
-     * @param maxConfigurations configurations that the search of one point may enter before it gives up
+     * Creates a checker.
+     *
+     * @param maxConfigurations maximum configurations to visit per point before reporting it as undecided
      */
     public LinearizabilityChecker(int maxConfigurations) {
         this.maxConfigurations = maxConfigurations;

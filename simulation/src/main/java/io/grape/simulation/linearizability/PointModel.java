@@ -7,11 +7,11 @@ import io.grape.simulation.linearizability.history.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential specification of one point: which operation may end how in which state, and what it leaves.
+ * The sequential specification of one point: the outcomes that are legal in each state, and the resulting states.
  *
- * <p>The index of a write is known when its answer named it. Else the caller chooses one of the versions that answers name,
- * or none of them ({@link PointState#UNNAMED}); an unnamed index counts as the lowest that is free, which forbids the
- * least.
+ * <p>A write's index is known if its response reported it. Otherwise the caller chooses a version that appears
+ * elsewhere in the history, or {@link PointState#UNNAMED}. An unknown index is treated as the lowest available one,
+ * which is the least restrictive choice.
  */
 final class PointModel {
     private final boolean exact;
@@ -21,10 +21,10 @@ final class PointModel {
     }
 
     /**
-     * Takes an operation as the next one.
+     * Applies an operation to a state.
      *
-     * @param version for a write: the index that applies it, or {@link PointState#UNNAMED}
-     * @return the state that it leaves, or null when it cannot have ended as it did
+     * @param version for a write, the index at which it is applied, or {@link PointState#UNNAMED}
+     * @return the resulting state, or null if the operation's outcome is illegal in this state
      */
     @Nullable
     PointState step(PointState state, Operation operation, long version) {
@@ -61,8 +61,8 @@ final class PointModel {
     }
 
     /**
-     * A write of unknown outcome that is covered at once, before anything has shown it, may as well be left out. Orders
-     * that have one are not tried: else n of them would make 2^n configurations out of nothing.
+     * Prunes orders in which a write with an unknown outcome is overwritten before it is observed. Such an order is
+     * equivalent to omitting the write, and n such writes would otherwise produce 2^n configurations.
      */
     private static boolean isPointless(PointState state, Operation operation, Call.Write write) {
         if (!state.unseen() || write.isConditional()) {
@@ -91,7 +91,7 @@ final class PointModel {
                 yield same ? at(state, found.position()) : null;
             }
             case Outcome.Missing missing -> state.isPresent() ? null : at(state, missing.position());
-            default -> throw new IllegalStateException("not the outcome of a read: " + outcome);
+            default -> throw new IllegalStateException("invalid outcome for a read: " + outcome);
         };
     }
 
@@ -107,7 +107,7 @@ final class PointModel {
         return position != Outcome.NOT_SAID && position < read.minPosition();
     }
 
-    /** Returns the position that a read's answer names, or {@link Outcome#NOT_SAID}. */
+    /** Returns the position reported by a read, or {@link Outcome#NOT_SAID}. */
     static long position(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Found found -> found.position();

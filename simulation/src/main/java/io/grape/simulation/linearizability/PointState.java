@@ -3,20 +3,20 @@ package io.grape.simulation.linearizability;
 import io.grape.simulation.linearizability.history.Call;
 
 /**
- * A point between two operations.
+ * The model state of a point between two operations.
  *
- * @param version log index of the write that stored it; {@link #UNNAMED} if no answer ever names it;
- *                {@link Call#ABSENT_VERSION} if there is no point
- * @param value   of the write that stored it; 0 if there is no point
- * @param floor   the lowest index that the last write, or the position that a read saw after it, can have; the next write
- *                is above it
- * @param unseen  the last step was a write of unknown outcome that nothing has shown yet
+ * @param version log index of the write that stored the point; {@link #UNNAMED} if no response reports it, or
+ *     {@link Call#ABSENT_VERSION} if the point is absent
+ * @param value stored value; 0 if the point is absent
+ * @param floor lower bound on the log index reached by the preceding writes and reads; the next write must have a
+ *     higher index
+ * @param unseen whether the last step was a write with an unknown outcome that has not been observed yet
  */
 record PointState(long version, long value, long floor, boolean unseen) {
-    /** Stands for an index that is above the floor and that no answer names. */
+    /** Placeholder for an index above the floor that no response reports. */
     static final long UNNAMED = 0;
 
-    /** No point, nothing written. */
+    /** The initial state, in which the point is absent. */
     static final PointState EMPTY = new PointState(Call.ABSENT_VERSION, 0, 0, false);
 
     boolean isPresent() {
@@ -35,7 +35,10 @@ record PointState(long version, long value, long floor, boolean unseen) {
         return position > floor ? new PointState(version, value, position, unseen) : this;
     }
 
-    /** Tells whether every step that is possible from the other state is possible from here too, with the same result. */
+    /**
+     * Returns whether every step that is legal from {@code other} is also legal from this state, with the same
+     * result.
+     */
     boolean allowsAllOf(PointState other) {
         return version == other.version && value == other.value && floor <= other.floor && (!unseen || other.unseen);
     }
@@ -45,6 +48,6 @@ record PointState(long version, long value, long floor, boolean unseen) {
         if (!isPresent()) {
             return "absent";
         }
-        return "value " + value + (version == UNNAMED ? " of a version that nothing names" : " of version " + version);
+        return "value " + value + (version == UNNAMED ? " at an unknown version" : " at version " + version);
     }
 }

@@ -14,16 +14,16 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * What is known of one point's operations before the search: which must come after which other, and which versions a
- * write can have whose answer named none.
+ * Constraints computed before searching one point's operations: a partial order, and the candidate versions of writes
+ * whose responses reported none.
  *
- * <p>Three chains, in which each operation waits for the one before it. None of them shuts out an order that matters:
+ * <p>The partial order consists of three chains. None of them changes the verdict:
  *
  * <ul>
- *   <li>writes with a named version, by version: the model wants it so;
- *   <li>reads at a position that found the point, by the index from which on the state was theirs: were a later one
- *       linearized first, no write could stand between the two, so that they may change places;
- *   <li>reads at a position that found nothing, by position: wherever the later one stands, the earlier one may stand too.
+ *   <li>Writes with a reported version are ordered by version, as the model requires.
+ *   <li>Stale reads that found the point are ordered by the index of the state they observed. If the later read were
+ *       linearized first, no write could separate the two, so they could be swapped.
+ *   <li>Stale reads that found nothing are ordered by position. The earlier read is legal wherever the later one is.
  * </ul>
  */
 final class SearchPlan {
@@ -41,7 +41,7 @@ final class SearchPlan {
         chain(this::isVersionNamed, at -> namedVersion(operations.get(at)));
         chain(at -> isReadAt(at) && foundVersion(at) != Outcome.NOT_SAID, at -> {
             long position = PointModel.position(operations.get(at).outcome());
-            // A position that was not said is the lowest number, and exact positions are not below the version.
+            // An unreported position is Long.MIN_VALUE, and an exact position is never below the version.
             return positions == Positions.EXACT && position != Outcome.NOT_SAID
                     ? position
                     : Math.max(foundVersion(at), position);
@@ -125,7 +125,7 @@ final class SearchPlan {
         return waitsFor[at];
     }
 
-    /** Returns the versions that an operation may be given, {@link PointState#UNNAMED} first if it is among them. */
+    /** Returns an operation's candidate versions, with {@link PointState#UNNAMED} first if present. */
     long[] versions(int at) {
         return versions[at];
     }

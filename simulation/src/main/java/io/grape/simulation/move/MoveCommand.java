@@ -16,32 +16,35 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * A command of a hand-off, as an entry of a log holds it.
+ * A shard migration command decoded from a log entry.
  *
- * @param step        which; a chunk is a {@link MoveStep#COPY} and a cleaning a {@link MoveStep#CLEAN_SOURCE} until the log that it
- *                    stands in and what came before tell more
- * @param shard       that moves
- * @param migrationId of that shard
- * @param source      and
- * @param destination of a command of group 0; else -1
+ * @param step the migration step; every chunk decodes as {@link MoveStep#COPY} and every cleanup as
+ *     {@link MoveStep#CLEAN_SOURCE}, and {@link MoveLog} refines these from context
+ * @param shard the migrating shard
+ * @param migrationId per-shard id of the migration
+ * @param source source group for a metadata command, otherwise -1
+ * @param destination destination group for a metadata command, otherwise -1
  */
 public record MoveCommand(MoveStep step, int shard, long migrationId, int source, int destination) {
     private static final int NOT_SAID = -1;
 
-    /** Returns whether an entry of this template is one. */
+    /** Returns whether an SBE template id belongs to a migration command. */
     public static boolean isOne(int templateId) {
         return templateId == HandoffCommandDecoder.TEMPLATE_ID
                 || templateId == ImportChunkDecoder.TEMPLATE_ID
                 || templateId == MigrationCommandDecoder.TEMPLATE_ID;
     }
 
-    /** Returns the template of a command's frame. */
+    /** Returns the SBE template id of a frame. */
     public static int templateOf(DirectBuffer frame, int offset) {
         return frame.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                 & 0xFFFF;
     }
 
-    /** Reads an entry, which may hold several of one kind, one behind the other; nothing if it is something else. */
+    /**
+     * Decodes an entry, which may contain several consecutive commands of one type. Returns an empty list for
+     * unrelated entries.
+     */
     public static List<MoveCommand> read(DirectBuffer frame, int offset, int length) {
         List<MoveCommand> commands = new ArrayList<>();
         if (!isOne(templateOf(frame, offset))) {
@@ -81,7 +84,7 @@ public record MoveCommand(MoveStep step, int shard, long migrationId, int source
             case COMMIT -> MoveStep.COMMIT;
             case ABORT -> MoveStep.ABORT;
             case FINISH -> MoveStep.FINISH;
-            default -> throw new IllegalStateException("an unknown action of group 0");
+            default -> throw new IllegalStateException("unknown metadata group migration action: " + command.action());
         };
     }
 
@@ -96,11 +99,11 @@ public record MoveCommand(MoveStep step, int shard, long migrationId, int source
             case PURGE -> MoveStep.PURGE;
             case CLEAN -> MoveStep.CLEAN_SOURCE;
             case OPEN -> MoveStep.OPEN;
-            default -> throw new IllegalStateException("an unknown action of a data group");
+            default -> throw new IllegalStateException("unknown data group migration action: " + command.action());
         };
     }
 
-    /** Returns a command of a data group as a frame. */
+    /** Encodes a migration command for a data group. */
     public static byte[] ofGroup(HandoffAction action, int shard, long migrationId, int otherGroup, long shardEpoch) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
         HandoffCommandEncoder command = new HandoffCommandEncoder()
@@ -119,7 +122,7 @@ public record MoveCommand(MoveStep step, int shard, long migrationId, int source
         return frame;
     }
 
-    /** Returns a command of group 0 as a frame. */
+    /** Encodes a migration command for the metadata group. */
     public static byte[] ofGroupZero(MigrationAction action, int shard, long migrationId, int source, int destination) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64);
         MigrationCommandEncoder command = new MigrationCommandEncoder()

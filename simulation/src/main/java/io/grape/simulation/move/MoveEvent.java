@@ -1,15 +1,15 @@
 package io.grape.simulation.move;
 
 /**
- * A step of a hand-off was seen for the first time.
+ * The first observation of a shard migration step.
  *
- * @param step        which
- * @param isApplied   whether a replica has applied it; else it has only just been written to its leader's log
- * @param nodeId      where it was seen
- * @param shard       that moves
- * @param migrationId of that shard
- * @param source      group
- * @param destination group
+ * @param step the step reached
+ * @param isApplied true if a replica applied the step, false if it was only appended to the leader's log
+ * @param nodeId node on which the step was observed
+ * @param shard the migrating shard
+ * @param migrationId per-shard id of the migration
+ * @param source source group
+ * @param destination destination group
  */
 public record MoveEvent(
         MoveStep step, boolean isApplied, int nodeId, int shard, long migrationId, int source, int destination) {}

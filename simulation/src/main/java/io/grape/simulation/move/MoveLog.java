@@ -11,8 +11,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableBoolean;
 
 /**
- * Every command of a hand-off that was ever in a log. Tells a listener of each step when it first stands in a log and when it is
- * first applied, and keeps the commands, for late copies of them.
+ * Tracks the migration commands in all logs. Notifies a listener when each step is first appended and first applied,
+ * and retains commands so that they can be replayed as delayed duplicates.
  */
 public final class MoveLog {
     private static final int REMEMBERED = 512;
@@ -23,7 +23,7 @@ public final class MoveLog {
 
     private record Seen(Move move, MoveStep step, boolean isApplied) {}
 
-    /** A command and the group whose log has it. */
+    /** An encoded command and the group to which it was proposed. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Sent(int groupId, byte[] frame) {}
 
@@ -32,12 +32,16 @@ public final class MoveLog {
     private final List<Sent> sent = new ArrayList<>();
     private final Consumer<MoveEvent> listener;
 
-    /** @param listener hears of each step twice, in the middle of a node's turn */
+    /**
+     * Creates a tracker.
+     *
+     * @param listener called during a node's duty cycle, when a step is first appended and when it is first applied
+     */
     public MoveLog(Consumer<MoveEvent> listener) {
         this.listener = listener;
     }
 
-    /** An entry came into a node's log. */
+    /** Records that a node appended an entry to its log. */
     public void written(int nodeId, int groupId, DirectBuffer frame, int offset, int length) {
         if (note(nodeId, groupId, frame, offset, length, false)) {
             byte[] bytes = new byte[length];
@@ -48,12 +52,12 @@ public final class MoveLog {
         }
     }
 
-    /** A node applied an entry. */
+    /** Records that a node applied an entry. */
     public void applied(int nodeId, int groupId, DirectBuffer frame, int offset, int length) {
         note(nodeId, groupId, frame, offset, length, true);
     }
 
-    /** Returns what was ever proposed, as far as it is remembered, in the order of time. */
+    /** Returns the retained proposals, oldest first. */
     public List<Sent> sent() {
         return sent;
     }

@@ -3,43 +3,45 @@ package io.grape.simulation.move;
 import java.util.List;
 
 /**
- * The numbered steps of a hand-off, each a command in the log of the group that takes it. What
- * {@code io.grape.shards.migration.HandoffStep} names as to be done, this names as done or proposed.
+ * The steps of a shard migration as observed in the logs. Each is a command in the log of the group that performs it.
+ * In contrast, {@code HandoffStep} describes the coordinator's next action.
+ *
+ * <p>Fault scripts refer to steps by number, so the numbers must not change.
  */
 public enum MoveStep {
-    /** Group 0: the migration begins. */
+    /** The metadata group starts the migration. */
     START(0),
-    /** Destination: hidden staging. */
+    /** The destination creates a staging area that is invisible to reads. */
     IMPORT_BEGIN(1),
-    /** Source: changes are remembered. */
+    /** The source starts tracking changes to the shard. */
     EXPORT_BEGIN(2),
-    /** Destination: a chunk before the seal. */
+    /** The destination stages a chunk before the seal. */
     COPY(3),
-    /** Source: writes wait. */
+    /** The source freezes writes to the shard. */
     SEAL(4),
-    /** Destination: a chunk after the seal. */
+    /** The destination stages a chunk after the seal. */
     LAST_COPY(5),
-    /** Destination: the copy is compared. */
+    /** The destination verifies its copy against the sealed source. */
     VERIFY(6),
-    /** Group 0: the destination is ready. */
+    /** The metadata group records that the destination is ready. */
     READY(7),
-    /** Group 0: the shard changes its owner. */
+    /** The metadata group assigns the shard to the destination. */
     COMMIT(8),
-    /** Destination: owns the shard and answers reads of it. */
+    /** The destination takes ownership and starts serving reads. */
     OWN(9),
-    /** Source: lets go of it. */
+    /** The source releases ownership. */
     DROP(10),
-    /** Source: nothing waits any more. */
+    /** The source purges its remaining state for the shard. */
     PURGE(11),
-    /** Group 0: both groups are done. */
+    /** The metadata group records that both groups have finished. */
     FINISH(12),
-    /** Group 0: the shard stays where it is. */
+    /** The metadata group aborts the migration, leaving the shard with the source. */
     ABORT(13),
-    /** Source, after an abort. */
+    /** The source cleans up after an abort. */
     CLEAN_SOURCE(14),
-    /** Destination, after an abort. */
+    /** The destination cleans up after an abort. */
     CLEAN_DESTINATION(15),
-    /** Destination, between the source's {@link #DROP} and {@link #PURGE}: takes writes. Numbers stand in scripts and stay. */
+    /** The destination starts accepting writes. Occurs between {@link #DROP} and {@link #PURGE}. */
     OPEN(16);
 
     private static final List<MoveStep> BY_NUMBER = List.of(values());
@@ -50,7 +52,7 @@ public enum MoveStep {
         this.number = number;
     }
 
-    /** Returns the step's number, from 0. */
+    /** Returns the zero-based step number. */
     public int number() {
         return number;
     }
@@ -60,7 +62,7 @@ public enum MoveStep {
         return BY_NUMBER.size();
     }
 
-    /** Returns the step of a number. */
+    /** Returns the step with the given number. */
     public static MoveStep of(int number) {
         return BY_NUMBER.get(number);
     }

@@ -1,13 +1,13 @@
 package io.grape.simulation.move;
 
 /**
- * A step of a replica move was seen for the first time.
+ * The first observation of a replica move stage.
  *
- * @param stage     which
- * @param isApplied whether a replica has applied it; else it has only just been written to a log, or is no entry
- * @param nodeId    where it was seen
- * @param groupId   that moves; 0 for a node that is emptied
- * @param from      node that the replica leaves, or -1
- * @param to        node that it comes to, or -1
+ * @param stage the stage reached
+ * @param isApplied true if a replica applied the stage, false if it was only appended or has no log entry
+ * @param nodeId node on which the stage was observed
+ * @param groupId affected group; 0 for a node drain
+ * @param from source node, or -1
+ * @param to target node, or -1
  */
 public record ReplicaEvent(ReplicaStage stage, boolean isApplied, int nodeId, int groupId, int from, int to) {}

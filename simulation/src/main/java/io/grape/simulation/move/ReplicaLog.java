@@ -17,11 +17,12 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
- * What the logs say of replicas: tells a listener of each step of each move when it first stands in a log and when it is first
- * applied. A move begins with a wish in group 0; the members that the group's log names since tell how far it is.
+ * Derives the progress of replica moves from log entries, and notifies a listener when each stage is first appended
+ * and first applied. A move starts with an assignment in the metadata group; the data group's subsequent
+ * configuration entries mark its progress.
  */
 public final class ReplicaLog {
-    /** No node. */
+    /** Sentinel for an absent node id. */
     public static final int NOBODY = -1;
 
     private final List<Integer> founders;
@@ -31,13 +32,13 @@ public final class ReplicaLog {
     private final Set<Seen> seen = new HashSet<>();
 
     /**
-     * A replica that is to move, as the newest wish says.
+     * A replica move implied by a group's latest assignment.
      *
-     * @param wish    index of the wish in group 0's log; 0 for what is no move
-     * @param after   index of the group's members that were known then
-     * @param groupId that moves
-     * @param from    node that it leaves, or {@link #NOBODY}
-     * @param to      node that it comes to, or {@link #NOBODY}
+     * @param wish index of the assignment in the metadata log; 0 for events that are not moves
+     * @param after index of the group's latest configuration at the time of the assignment
+     * @param groupId group whose replica moves
+     * @param from source node, or {@link #NOBODY}
+     * @param to target node, or {@link #NOBODY}
      */
     public record Move(long wish, long after, int groupId, int from, int to) {}
 
@@ -46,27 +47,29 @@ public final class ReplicaLog {
     private record Seen(long wish, int groupId, ReplicaStage stage, boolean isApplied) {}
 
     /**
-     * @param founders nodes that vote in every group at first
-     * @param listener in the middle of a node's turn
+     * Creates a tracker.
+     *
+     * @param founders initial voters of every group
+     * @param listener called during a node's duty cycle
      */
     public ReplicaLog(List<Integer> founders, Consumer<ReplicaEvent> listener) {
         this.founders = List.copyOf(founders);
         this.listener = listener;
     }
 
-    /** Returns whether an entry says anything of replicas. */
+    /** Returns whether an entry is a Raft configuration or a placement command. */
     public static boolean isOne(short entryType, DirectBuffer payload, int offset) {
         return entryType == EntryType.CONFIGURATION.value()
                 || (entryType == EntryType.COMMAND.value()
                         && MoveCommand.templateOf(payload, offset) == PlacementCommandDecoder.TEMPLATE_ID);
     }
 
-    /** Returns the replica moves that were begun and are the newest of their groups. */
+    /** Returns the most recently started move of each group. */
     public Collection<Move> moves() {
         return List.copyOf(moves.values());
     }
 
-    /** An entry came into a node's log, again if the node has started anew, or was applied there. */
+    /** Records that a node appended or applied an entry. Entries may be reported again after a restart. */
     public void saw(ReplicaEntry entry, boolean isApplied) {
         if (entry.type() == EntryType.CONFIGURATION.value()) {
             Membership members = ConfigurationCodec.decode(entry.payload(), entry.offset(), entry.length());
@@ -81,18 +84,18 @@ public final class ReplicaLog {
     }
 
     /**
-     * An entry that {@link #isOne} is true of.
+     * A log entry that satisfies {@link #isOne}.
      *
-     * @param nodeId  where it was seen
-     * @param groupId in whose log
-     * @param index   in that log
-     * @param type    of the entry
-     * @param payload valid during the call
+     * @param nodeId node on which the entry was observed
+     * @param groupId group whose log contains the entry
+     * @param index log index
+     * @param type entry type
+     * @param payload entry content, valid only during the callback
      */
     public record ReplicaEntry(
             int nodeId, int groupId, long index, short type, DirectBuffer payload, int offset, int length) {}
 
-    /** A step that is no entry was seen. */
+    /** Records a stage that has no log entry. */
     public void sawNoEntry(int nodeId, Move move, ReplicaStage stage) {
         note(nodeId, move, stage, false);
     }
@@ -158,7 +161,7 @@ public final class ReplicaLog {
         }
     }
 
-    /** The same wish once more begins nothing. */
+    /** Starts tracking a move, unless the assignment repeats the previous one. */
     private void onWish(ReplicaEntry entry, int groupId, List<Integer> wanted, boolean isApplied) {
         Voters vote = known(groupId);
         Move last = moves.get(groupId);
@@ -175,7 +178,7 @@ public final class ReplicaLog {
         }
     }
 
-    /** The first node that is not among the others. */
+    /** Returns the first of {@code nodes} that is not in {@code others}, or {@link #NOBODY}. */
     private static int not(List<Integer> nodes, List<Integer> others) {
         return nodes.stream().filter(node -> !others.contains(node)).findFirst().orElse(NOBODY);
     }

@@ -2,31 +2,31 @@ package io.grape.simulation.move;
 
 import java.util.List;
 
-/** The numbered steps by which a replica moves, and by which groups come and go with their nodes. */
+/** The numbered stages of a replica move, and of creating or retiring a group when a node joins or leaves. */
 public enum ReplicaStage {
-    /** Group 0: where the replicas should stand. */
+    /** The metadata group assigns the target nodes. */
     WANT(0),
-    /** The group: the node that comes learns. */
+    /** The group adds the target node as a learner. */
     LEARN(1),
-    /** The group's leader finds that the learner holds all but the last entries. */
+    /** The leader finds that the learner has caught up enough to be promoted. */
     CATCH_UP(2),
-    /** The leader, which is to leave, hands over. */
+    /** The leader transfers leadership because its own replica is being removed. */
     TRANSFER(3),
-    /** The group: both memberships decide together. */
+    /** The group enters joint consensus. */
     JOINT(4),
-    /** The group: the node that comes votes, the one that goes does not. */
+    /** The group leaves joint consensus: the target node is a voter and the source node is not. */
     VOTE(5),
-    /** Group 0: the members are known. */
+    /** The metadata group records the new membership. */
     REPORT(6),
-    /** Group 0: a node is to be emptied. */
+    /** The metadata group marks a node as draining. */
     DRAIN(7),
-    /** Group 0: a group is to be made. */
+    /** The metadata group creates a group. */
     CREATE(8),
-    /** The group: its first voter. */
+    /** The new group bootstraps with its first voter. */
     FOUND(9),
-    /** Group 0: a group is to hand its shards on. */
+    /** The metadata group marks a group as retiring, so that its shards migrate away. */
     RETIRE(10),
-    /** Group 0: a group leaves the shard table. */
+    /** The metadata group removes a retired group from the shard table. */
     PARK(11);
 
     private static final List<ReplicaStage> BY_NUMBER = List.of(values());
@@ -37,22 +37,22 @@ public enum ReplicaStage {
         this.number = number;
     }
 
-    /** Returns the step's number, from 0. */
+    /** Returns the zero-based stage number. */
     public int number() {
         return number;
     }
 
-    /** Returns whether the step is an entry of a log, which is written first and applied later. */
+    /** Returns whether the stage is a log entry, and so has separate append and apply phases. */
     public boolean isEntry() {
         return this != CATCH_UP && this != TRANSFER;
     }
 
-    /** Returns the number of steps. */
+    /** Returns the number of stages. */
     public static int count() {
         return BY_NUMBER.size();
     }
 
-    /** Returns the step of a number. */
+    /** Returns the stage with the given number. */
     public static ReplicaStage of(int number) {
         return BY_NUMBER.get(number);
     }

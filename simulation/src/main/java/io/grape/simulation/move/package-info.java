@@ -1,6 +1,6 @@
 /**
- * Hand-offs of shards as a simulation sees them: the numbered steps as they appear in the logs, what was ever proposed, and who
- * wants to hear of the next step. Knows no nodes.
+ * Tracks shard migrations and replica moves by decoding log entries into numbered steps, so that faults can be
+ * triggered at a given step. Does not depend on the simulated nodes.
  */
 @NullMarked
 package io.grape.simulation.move;

@@ -17,9 +17,12 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Stands before and behind a replica's state machine, and tells the observer what went in and what came out. */
+/**
+ * Wraps a replica's state machine and reports applied entries, executed writes and state hashes to the observer. Also
+ * injects the defects that affect the apply path.
+ */
 final class CheckedApplier implements EntryApplier, Replies {
-    /** Every write begins with the same five fields. */
+    /** All write messages start with the same five fields, so the upsert offsets apply to each. */
     private static final int CLIENT_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + UpsertDecoder.clientIdEncodingOffset();
 
@@ -40,10 +43,12 @@ final class CheckedApplier implements EntryApplier, Replies {
     private long sequence;
 
     /**
-     * @param replies  where the state machine's answers go on to
-     * @param observer hears of all
+     * Creates an applier.
+     *
+     * @param replies receives the state machine's responses
+     * @param observer notified of each applied entry and executed write
      */
-    @SuppressWarnings("NullAway.Init") // state machine and applier need each other
+    @SuppressWarnings("NullAway.Init") // state is set later to break a circular dependency
     CheckedApplier(int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunks) {
         this.nodeId = nodeId;
         this.groupId = groupId;
@@ -78,7 +83,7 @@ final class CheckedApplier implements EntryApplier, Replies {
             state.apply(index, entryType, payload, offset, length);
         }
         if (!state.sample(sample)) {
-            throw new IllegalStateException("node " + nodeId + " is in the middle of entry " + index);
+            throw new IllegalStateException("cannot sample the state of node " + nodeId + ": entry " + index + " is still being applied");
         }
         if (entryType == EntryType.COMMAND.value() && MoveCommand.isOne(MoveCommand.templateOf(payload, offset))) {
             observer.onMove(nodeId, groupId, index, payload, offset, length, state);
@@ -90,7 +95,7 @@ final class CheckedApplier implements EntryApplier, Replies {
         observer.onApplied(nodeId, groupId, index, hash(entryType, payload, offset, length), sample.hash());
     }
 
-    /** What the nodes propose themselves are commands too, but no client's. */
+    /** Returns whether a command is a client write rather than an internal proposal. */
     private static boolean isWrite(DirectBuffer payload, int offset) {
         int template =
                 payload.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)

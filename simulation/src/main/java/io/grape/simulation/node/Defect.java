@@ -2,44 +2,42 @@ package io.grape.simulation.node;
 
 import io.grape.shards.migration.HandoffGuards;
 
-/**
- * What a simulated node can be built to do wrong, to prove that the checks would notice. {@link #NONE} is the product.
- */
+/** Deliberate bugs that can be enabled in simulated nodes to verify that the checkers detect them. */
 public enum Defect {
-    /** Nothing. */
+    /** Unmodified production behaviour. */
     NONE,
-    /** What is written counts as durable before it is forced. */
+    /** Written data is reported as durable before it is synced. */
     FORCE_REPORTED_EARLY,
-    /** The disk answers that it has forced, and has not. */
+    /** The disk acknowledges syncs without persisting data. */
     DISK_FORGETS_FORCES,
-    /** A repeated write is applied again. */
+    /** A retried write is applied again. */
     NO_DEDUPLICATION,
-    /** A leader answers a write as soon as it has it. */
+    /** The leader acknowledges a write on receipt, before it commits. */
     REPLY_BEFORE_COMMIT,
-    /** Any node answers a linearizable read from what it has applied. */
+    /** Any node serves linearizable reads from its local state. */
     STALE_READS,
     /** A replica skips one entry in a hundred. */
     SKIPPED_APPLY,
-    /** Guard 1: a source serves again when it was sealed for long. */
+    /** Disables guard 1: a sealed source resumes writes on its own, as if after a timeout. */
     UNSEALS_BY_TIMER,
-    /** Guard 2: a destination is said to be ready before its copy is complete. */
+    /** Disables guard 2: the destination is reported ready before its copy is complete. */
     READY_TOO_EARLY,
-    /** Guard 3: a destination owns what it has copied before the commit. */
+    /** Disables guard 3: the destination takes ownership before the commit. */
     OWNS_BEFORE_COMMIT,
-    /** Guard 4: an abort undoes a commit. */
+    /** Disables guard 4: a committed migration can be aborted. */
     ABORT_UNDOES_COMMIT,
-    /** Guard 4, the other way: a commit undoes an abort. */
+    /** Disables guard 4 in the other direction: an aborted migration can be committed. */
     COMMIT_UNDOES_ABORT,
-    /** No defect of the nodes: one chunk in three never arrives anywhere, until everything is healed. */
+    /** Drops one in three migration chunks until the cluster is healed. Correct nodes tolerate this. */
     LOST_CHUNKS,
-    /** Guard 5: the same, and chunks are taken wherever they begin. */
+    /** Disables guard 5: chunks are dropped as in {@link #LOST_CHUNKS}, and non-contiguous chunks are accepted. */
     CHUNKS_WITH_GAPS,
-    /** Guard 6: closed migrations are forgotten. */
+    /** Disables guard 6: commands of closed migrations are accepted. */
     FORGETS_CLOSED_MIGRATIONS,
-    /** Guard 7: a destination takes writes while the source still answers reads. */
+    /** Disables guard 7: the destination accepts writes while the source still serves reads. */
     OPENS_TOO_EARLY;
 
-    /** Returns the guards of hand-offs that are left where commands are applied. */
+    /** Returns the apply-time migration guards to use with this defect. */
     HandoffGuards guards() {
         return switch (this) {
             case ABORT_UNDOES_COMMIT -> HandoffGuardsWithout.COMMIT_FOR_EVER;
@@ -50,12 +48,12 @@ public enum Defect {
         };
     }
 
-    /** Returns whether chunks get lost. */
+    /** Returns whether migration chunks are dropped. */
     boolean losesChunks() {
         return this == LOST_CHUNKS || this == CHUNKS_WITH_GAPS;
     }
 
-    /** Returns whether nodes propose steps of hand-offs that are not due. */
+    /** Returns whether nodes propose migration steps before their preconditions hold. */
     boolean isHasty() {
         return this == UNSEALS_BY_TIMER
                 || this == READY_TOO_EARLY

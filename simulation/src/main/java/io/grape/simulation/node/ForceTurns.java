@@ -5,8 +5,8 @@ import io.grape.raft.journal.Journal;
 import java.util.SplittableRandom;
 
 /**
- * The force agent on a disk that takes its time. A force reaches the platters when it begins or when it ends, as chance has it;
- * the pipeline hears of it when it ends.
+ * Runs the journal sync agent with simulated disk latency. Data becomes durable at either the start or the end of a
+ * sync, chosen at random, but the pipeline observes it only at the end.
  */
 final class ForceTurns {
     private static final long MIN_NS = 100_000;
@@ -23,7 +23,9 @@ final class ForceTurns {
     private long slowNs;
 
     /**
-     * @param onForced called when all that is written is on the platters
+     * Creates the driver.
+     *
+     * @param onForced called when all written data has become durable
      */
     ForceTurns(Journal journal, ForceAgent agent, SplittableRandom random, Runnable onForced) {
         this.journal = journal;
@@ -33,12 +35,12 @@ final class ForceTurns {
         this.visiblePosition = agent.durablePosition();
     }
 
-    /** Makes every force take so much longer. */
+    /** Sets the additional latency of every sync. */
     void slow(long byNs) {
         slowNs = byNs;
     }
 
-    /** Returns what the pipeline knows to be durable. */
+    /** Returns the durable position that is visible to the pipeline. */
     long visiblePosition() {
         return visiblePosition;
     }

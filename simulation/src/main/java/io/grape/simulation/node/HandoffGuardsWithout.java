@@ -3,7 +3,7 @@ package io.grape.simulation.node;
 import io.grape.shards.migration.HandoffGuards;
 import io.grape.shards.migration.MigrationRecord;
 
-/** The guards of hand-offs, each time without one. */
+/** Variants of the migration guards, each with one guard disabled. */
 final class HandoffGuardsWithout {
     /** An abort may follow a commit. */
     static final HandoffGuards COMMIT_FOR_EVER = new HandoffGuards() {
@@ -22,7 +22,7 @@ final class HandoffGuardsWithout {
         }
     };
 
-    /** Any chunk may follow any other. */
+    /** Chunks need not be contiguous. */
     static final HandoffGuards CONTIGUOUS_CHUNKS = new HandoffGuards() {
         @Override
         public boolean mayStage(long stagedIndex, long from) {
@@ -30,7 +30,7 @@ final class HandoffGuardsWithout {
         }
     };
 
-    /** A migration of the past may begin again. */
+    /** A closed migration may start again. */
     static final HandoffGuards MEMORY_OF_THE_CLOSED = new HandoffGuards() {
         @Override
         public boolean isLive(long migrationId, long closedThrough) {

@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes a snapshot every so many entries, lets the log begin after it, and gives segments back: the pipeline's real compaction
- * and the journal's real recycling under snapshots that are not files.
+ * Takes in-memory snapshots at random intervals, compacts the log and releases journal segments. This exercises the
+ * production log compaction and segment recycling code without checkpoint files.
  */
 final class Housekeeping implements EntryApplier {
     private static final int MIN_ENTRIES = 30;
@@ -36,8 +36,10 @@ final class Housekeeping implements EntryApplier {
     private long nextIndex;
 
     /**
-     * @param first  members as of the newest snapshot, or of the beginning
-     * @param random draws how far snapshots are apart
+     * Creates a snapshotter.
+     *
+     * @param first membership in the latest snapshot, or the initial membership if there is none
+     * @param random source of the snapshot intervals
      */
     Housekeeping(
             Journal journal,
@@ -70,14 +72,14 @@ final class Housekeeping implements EntryApplier {
         if (entryType == EntryType.CONFIGURATION.value()) {
             Membership told = ConfigurationCodec.decode(payload, offset, length);
             if (told == null) {
-                throw new IllegalStateException("entry " + index + " names no members");
+                throw new IllegalStateException("configuration entry " + index + " cannot be decoded");
             }
             members = told;
         }
         next.apply(index, entryType, payload, offset, length);
     }
 
-    /** The state was replaced by a snapshot's. */
+    /** Replaces the replica's state with that of an installed snapshot. */
     void installed(SimSnapshots.Snapshot snapshot) {
         StateBytes.load(machine, snapshot.index(), snapshot.bytes());
         members = snapshot.membership();

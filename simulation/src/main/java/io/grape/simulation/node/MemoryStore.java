@@ -19,7 +19,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Points in memory, searched one by one: what a simulated replica keeps in place of mapped files. */
+/**
+ * An in-memory collection store with brute-force search, which simulated replicas use instead of memory-mapped files.
+ */
 final class MemoryStore implements CollectionStore {
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
@@ -69,7 +71,7 @@ final class MemoryStore implements CollectionStore {
         return removed != null;
     }
 
-    /** Appends shape and points; returns where they end. */
+    /** Serializes the dimension, metric and points, and returns the end offset. */
     int save(MutableDirectBuffer out, int offset) {
         out.putInt(offset, dimension);
         out.putInt(offset + 4, metric.value());
@@ -88,12 +90,12 @@ final class MemoryStore implements CollectionStore {
         return at;
     }
 
-    /** Returns an empty store of the shape that was saved there. */
+    /** Returns an empty store with the dimension and metric serialized at {@code offset}. */
     static MemoryStore empty(DirectBuffer in, int offset) {
         return new MemoryStore(in.getInt(offset), Metric.get((short) in.getInt(offset + 4)));
     }
 
-    /** Takes in what was saved there; returns where it ends. */
+    /** Loads the points serialized at {@code offset} and returns the end offset. */
     int load(DirectBuffer in, int offset) {
         int at = offset + 12;
         int vectorBytes = dimension * Float.BYTES;

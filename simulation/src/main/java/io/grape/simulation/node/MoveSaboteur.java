@@ -14,7 +14,10 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Proposes what a coordinator without one of the guards 1, 2, 3 and 7 would: those are kept by who proposes, not by who applies. */
+/**
+ * Proposes the commands that a migration coordinator without guard 1, 2, 3 or 7 would propose. These guards are
+ * enforced at proposal time, so they cannot be disabled in the state machine.
+ */
 final class MoveSaboteur implements InboundDuty {
     private static final long NO_SESSION = -1;
 
@@ -46,7 +49,7 @@ final class MoveSaboteur implements InboundDuty {
         long nextEpoch = groups.router().table().shardEpoch(shard) + 1;
         return switch (defect) {
             case UNSEALS_BY_TIMER -> {
-                // Before it is ready the coordinator would notice and abort.
+                // If the source unsealed before READY, the coordinator would detect it and abort.
                 boolean isReady = migration.state() == MigrationRecord.State.READY
                         || migration.state() == MigrationRecord.State.COMMITTED;
                 boolean isSealed = views(from, shard).source().holding().sealedFor() == id;
@@ -90,7 +93,7 @@ final class MoveSaboteur implements InboundDuty {
     private ShardViews views(int groupId, int shard) {
         HostedGroup group = groups.get(groupId);
         if (group == null || !(group.state().commands() instanceof OwnedShards shards)) {
-            throw new IllegalStateException("group " + groupId + " holds no shards");
+            throw new IllegalStateException("group " + groupId + " is not a hosted data group");
         }
         return shards.views(shard);
     }

@@ -4,35 +4,35 @@ import io.grape.simulation.move.ReplicaLog;
 import io.grape.store.state.StateMachine;
 import org.agrona.DirectBuffer;
 
-/** Hears what nodes do, for checks and traces. Called in the middle of a node's turn. */
+/** Receives node events for checking and tracing. All methods are called during a node's duty cycle. */
 public interface NodeObserver {
     /**
-     * A node applied an entry.
+     * Called after a node applies an entry.
      *
-     * @param entryHash of type and payload
-     * @param stateHash of the state after it
+     * @param entryHash hash of the entry's type and payload
+     * @param stateHash hash of the resulting state
      */
     void onApplied(int nodeId, int groupId, long index, long entryHash, long stateHash);
 
     /**
-     * A node's state machine carried a write out, for the first time as far as it knows.
+     * Called when a state machine executes a write that it did not identify as a duplicate.
      *
-     * @param clientId who asked
-     * @param sequence the client's number of the write
+     * @param clientId id of the issuing client
+     * @param sequence the client's sequence number for the write
      */
     void onExecuted(int nodeId, int groupId, long index, long clientId, long sequence);
 
     /**
-     * A node applied a command of a hand-off.
+     * Called after a node applies a migration command.
      *
-     * @param frame the command
-     * @param state of the group, after it
+     * @param frame the encoded command
+     * @param state the group's state machine after the command
      */
     void onMove(int nodeId, int groupId, long index, DirectBuffer frame, int offset, int length, StateMachine state);
 
-    /** A node applied a configuration of a group, or what group 0 says of replicas. */
+    /** Called after a node applies a Raft configuration or a placement command. */
     void onReplicas(ReplicaLog.ReplicaEntry entry);
 
-    /** Everything that a node's journal has written is on its platters. */
+    /** Called when everything written to a node's journal has become durable. */
     void onForced(int nodeId);
 }

@@ -58,10 +58,11 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * One life of a node's process, from the opening of its journal to the crash: wired as {@code io.grape.node.Assembly} does.
+ * One incarnation of a simulated node, from opening the journal until a crash. The wiring mirrors that of a
+ * production node.
  */
 final class NodeProcess {
-    /** What a process is made in. */
+    /** The machine resources and observers that outlive a process. */
     record Surroundings(
             NodeSettings settings,
             int nodeId,
@@ -93,8 +94,10 @@ final class NodeProcess {
     final ShardRouter router;
 
     /**
-     * @param incarnation rises with every life
-     * @param random      draws salts, timeouts and force times
+     * Recovers the journal and creates the agents.
+     *
+     * @param incarnation number that increases with every start
+     * @param random source of salts, timeouts and sync latencies
      * @throws FaultException if the journal cannot be opened
      */
     NodeProcess(Surroundings in, long incarnation, SplittableRandom random) {
@@ -211,7 +214,7 @@ final class NodeProcess {
         return nodeId == EVERYWHERE ? new HostedGroups(hosted, router) : new HostedGroups(hosted, router, nodeId);
     }
 
-    /** As {@code io.grape.node.Assembly} wires it. */
+    /** Creates the membership and placement agents, wired as in production. */
     private List<Agent> placement(NodeSettings settings, HostedGroups hosted, PeerSender peers) {
         List<RaftGroup> rafts = groups.stream().map(SimGroup::raft).toList();
         RaftGroup metadata = rafts.getFirst();
@@ -253,7 +256,7 @@ final class NodeProcess {
                 .agent(NodeSettings.HANDOFF, streams, new MoveSaboteur(hosted, ring, defect));
     }
 
-    /** Runs one agent for one turn. */
+    /** Runs one duty cycle of the agent with the given index. */
     void turn(int agent, long nowNs) throws Exception {
         switch (agent) {
             case 0 -> inbound.doWork();

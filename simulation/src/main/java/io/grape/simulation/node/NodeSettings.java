@@ -15,40 +15,44 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What all nodes of a simulated cluster have in common: everything small, so that limits are met and segments roll.
+ * Settings shared by all simulated nodes. Sizes are deliberately small, so that runs reach limits and roll journal
+ * segments.
  *
- * @param nodes    that there are at any time
- * @param voters   of the first membership: the nodes with the lowest ids
- * @param groups   data groups that the cluster is formed with, beside group 0
- * @param capacity most data groups
- * @param replicas of each group, as in {@link PlacementConfig}
- * @param shards   that the points are divided into
- * @param leases   whether leaders read by lease
- * @param defect   built in
+ * @param nodes total number of nodes, including those that join later
+ * @param voters number of initial voters, which are the nodes with the lowest ids
+ * @param groups number of data groups at bootstrap
+ * @param capacity maximum number of data groups
+ * @param replicas replicas per group; see {@link PlacementConfig}
+ * @param shards number of shards
+ * @param leases whether leaders serve lease reads
+ * @param defect deliberate defect to enable
  */
 public record NodeSettings(
         int nodes, int voters, int groups, int capacity, int replicas, int shards, boolean leases, Defect defect) {
-    /** Groups from which on everything is larger: so many cannot share a journal of a few KiB. */
+    /** Group count at which sizes are scaled up, because this many groups cannot share a journal of a few KiB. */
     private static final int MANY_GROUPS = 17;
 
     private static final int LARGER = 64;
 
-    /** Small chunks, so that a shard of a few rows takes several; a second round even after a quiet one. */
+    /** Uses small chunks so that even a few rows need several, and a second copy round even if nothing changed. */
     static final HandoffLimits HANDOFF = new HandoffLimits(1, 4, 64, 120, Long.MAX_VALUE);
 
-    /** Where a node's journal lies on its disk. */
+    /** Journal directory on a node's virtual disk. */
     public static final Path JOURNAL = Path.of("journal");
 
     static final long MS = 1_000_000;
     private static final RaftTiming TIMING = new RaftTiming(150 * MS, 30 * MS, 10 * MS, 4);
-    /** Clocks drift by up to a twentieth in either direction, so a tenth between two of them: half of what this leaves. */
+    /**
+     * Clocks drift by up to 5% each way, so two clocks differ by up to 10%: half of the margin that this value
+     * leaves.
+     */
     private static final int LEASE_PERCENT = 80;
 
     static final RaftLimits RAFT = new RaftLimits(16, 2048, 8, 16 << 10, 32 << 10, 64);
     static final PipelineConfig PIPELINE = new PipelineConfig(5 * MS, 300 * MS, 64, 4 << 10);
     static final NodeLimits LIMITS =
             new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 4, NodeLimits.MAX_DIMENSION, 32 << 10, 1 << 30, 1 << 30);
-    /** Short, so that clients that are cut off are forgotten within a run. */
+    /** Short enough that disconnected clients expire within a run. */
     static final int CLIENT_EXPIRY_MS = 3_200;
 
     private static final int RING_SLOTS = 256;
@@ -61,29 +65,32 @@ public record NodeSettings(
     private static final int BATCH_BYTES = 8 << 10;
     private static final int ENTRY_BYTES = 2 << 10;
 
-    /** Returns the nodes' addresses as clients hear them. */
+    /** Returns the node addresses advertised to clients. */
     List<MemberConfig> members() {
         return IntStream.range(0, nodes)
                 .mapToObj(node -> new MemberConfig(node, endpoint(node)))
                 .toList();
     }
 
-    /** Returns the voters of the first membership. */
+    /** Returns the voters of the initial membership. */
     List<Integer> firstVoters() {
         return IntStream.range(0, voters).boxed().toList();
     }
 
-    /** Returns the voters that a group's log begins with: none if it is made later. */
+    /** Returns a group's initial voters; empty for a group created after bootstrap. */
     List<Integer> firstVoters(int groupId) {
         return groupId <= groups ? firstVoters() : List.of();
     }
 
-    /** Returns the voters that a node starts a group with: one that joins learns who they are. */
+    /**
+     * Returns the voters that a node is configured with. A joining node has none and receives them through
+     * replication.
+     */
     List<Integer> knownVoters(int groupId, int nodeId) {
         return nodeId < voters ? firstVoters(groupId) : List.of();
     }
 
-    /** Returns whether the product places replicas. */
+    /** Returns whether automatic replica placement is enabled. */
     boolean isPlaced() {
         return replicas != PlacementConfig.FIXED_MEMBERS;
     }
@@ -92,22 +99,22 @@ public record NodeSettings(
         return leases ? TIMING.withLease(LEASE_PERCENT) : TIMING;
     }
 
-    /** Returns what placement goes by. */
+    /** Returns the rules for replica placement. */
     PlacementRules rules() {
         return new PlacementRules(replicas, capacity > groups, capacity, 0, TIMING.electionTimeoutNs());
     }
 
-    /** Returns the table that the cluster is formed with. */
+    /** Returns the shard table at bootstrap. */
     public ShardTable firstTable() {
         return FirstTable.of(shards, groups, firstVoters());
     }
 
-    /** Returns where a node is reached. */
+    /** Returns the endpoint of a node. */
     public static String endpoint(int node) {
         return "node" + node;
     }
 
-    /** Returns the node that is reached there. */
+    /** Returns the id of the node at an endpoint. */
     public static int nodeAt(String endpoint) {
         return Integer.parseInt(endpoint.substring("node".length()));
     }

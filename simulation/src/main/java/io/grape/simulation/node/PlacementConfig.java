@@ -3,35 +3,35 @@ package io.grape.simulation.node;
 import io.grape.shards.replicas.PlacementPlan;
 
 /**
- * Nodes that come and go in a run, and where replicas stand.
+ * The membership changes and replica placement of a run.
  *
- * @param joins    nodes that are started later and join
- * @param leaves   nodes of the first ones that are emptied and removed
- * @param replicas of each group; {@link PlacementPlan#EVERY_NODE}, or {@link #FIXED_MEMBERS}
- * @param moves    replicas that somebody moves by hand
- * @param guests   of the nodes that join, those that are emptied and removed again soon
+ * @param joins number of nodes that join after bootstrap
+ * @param leaves number of initial members to drain and remove
+ * @param replicas replicas per group, {@link PlacementPlan#EVERY_NODE} or {@link #FIXED_MEMBERS}
+ * @param moves number of manual replica moves
+ * @param guests number of joining nodes that are drained and removed shortly afterwards
  */
 public record PlacementConfig(int joins, int leaves, int replicas, int moves, int guests) {
-    /** In place of a number of replicas: nobody places them, the members are what a script makes of them. */
+    /** Replica count that disables automatic placement, so that only the fault script changes membership. */
     public static final int FIXED_MEMBERS = -1;
 
-    /** Nobody comes or goes. */
+    /** A configuration without joins, removals or automatic placement. */
     public static final PlacementConfig FIXED = new PlacementConfig(0, 0, FIXED_MEMBERS, 0, 0);
 
-    /** Checks the values. */
+    /** Validates the parameters. */
     public PlacementConfig {
         if (joins < 0 || leaves < 0 || moves < 0 || replicas < FIXED_MEMBERS || replicas > 9) {
-            throw new IllegalArgumentException("joins, leaves and moves are not negative, replicas are 0 to 9");
+            throw new IllegalArgumentException("counts must not be negative and replicas must be -1 to 9: joins=" + joins + " leaves=" + leaves + " moves=" + moves + " replicas=" + replicas);
         }
         if (guests < 0 || guests > joins) {
-            throw new IllegalArgumentException("of the nodes that join, some or all leave again");
+            throw new IllegalArgumentException("transient nodes must be between 0 and the number of joins (" + joins + "): " + guests);
         }
         if (replicas == FIXED_MEMBERS && (joins > 0 || leaves > 0 || moves > 0)) {
-            throw new IllegalArgumentException("nodes come and go, and replicas move, where replicas are placed");
+            throw new IllegalArgumentException("joins, leaves and replica moves require a replica count; set --replicas");
         }
     }
 
-    /** Returns whether the product places replicas. */
+    /** Returns whether automatic replica placement is enabled. */
     public boolean isOn() {
         return replicas != FIXED_MEMBERS;
     }

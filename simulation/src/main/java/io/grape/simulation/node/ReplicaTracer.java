@@ -4,11 +4,12 @@ import io.grape.raft.core.RaftTrace;
 import io.grape.raft.journal.GroupLog;
 
 /**
- * Follows replicas closely enough for the specification in {@code raft/src/spec}: their cores tell what they do, and this is told
- * what becomes of their disks. Positions are the journal's, which all of a node's groups share.
+ * Traces replicas for validation against the TLA+ specification in {@code raft/src/spec}. The Raft core reports
+ * protocol events, and this interface adds disk progress. Positions refer to the journal, which all groups on a node
+ * share.
  */
 public interface ReplicaTracer {
-    /** Follows nobody. */
+    /** A tracer that records nothing. */
     ReplicaTracer NONE = new ReplicaTracer() {
         @Override
         public RaftTrace starting(int nodeId, GroupLog recovered) {
@@ -23,15 +24,15 @@ public interface ReplicaTracer {
     };
 
     /**
-     * A replica is about to be constructed over what its disk holds.
+     * Called before a replica is constructed from its recovered log.
      *
-     * @return who is told of all that it does in this life
+     * @return the trace that receives the replica's events during this incarnation
      */
     RaftTrace starting(int nodeId, GroupLog recovered);
 
-    /** A node's pipeline is about to look at how much of the journal is durable. */
+    /** Called before a pipeline duty cycle, with the durable position that the pipeline will observe. */
     void turnBegins(int nodeId, long durablePosition);
 
-    /** A node's pipeline has had its turn; so much of the journal is written, whether durable or not. */
+    /** Called after a pipeline duty cycle, with the position written so far, which may not be durable yet. */
     void turnEnded(int nodeId, long writtenPosition);
 }

@@ -16,7 +16,10 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Stands in a node's way in and re-creates the defects that begin there. */
+/**
+ * Intercepts a node's ingress to inject the {@link Defect#STALE_READS} and {@link Defect#REPLY_BEFORE_COMMIT}
+ * defects.
+ */
 final class Saboteur implements NodeStreams {
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
 

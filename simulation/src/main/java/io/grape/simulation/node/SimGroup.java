@@ -8,13 +8,13 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.state.StateMachine;
 
 /**
- * What there is of one group in one process, as {@code io.grape.node.GroupParts} has it.
+ * The components of one group's replica in a simulated process.
  *
- * @param raft    consensus core
- * @param log     its part of the journal
- * @param applied last index applied
- * @param state   state machine
- * @param applier stands before it
+ * @param raft consensus core
+ * @param log the group's log in the shared journal
+ * @param applied last applied index
+ * @param state state machine
+ * @param applier observing wrapper around the state machine
  */
 record SimGroup(RaftGroup raft, GroupLog log, Sequence applied, StateMachine state, CheckedApplier applier) {
     HostedGroup hosted(GroupSlot slot) {

@@ -18,25 +18,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node: a machine with a disk and a clock, and at most one process on it.
+ * A simulated machine with a disk, a clock and at most one node process.
  *
- * <p>A turn runs the process's agents in an order drawn from the seed, some of them not at all, as threads of a loaded machine
- * are run.
+ * <p>Each duty cycle runs the process's agents in a seeded random order and skips some, to model thread scheduling on
+ * a loaded machine.
  */
 public final class SimNode {
-    /** Every order of running the six agents once is as likely as any; each misses its turn one time in eight. */
+    /** Agents run in a uniformly random order, and each is skipped in one cycle out of eight. */
     private static final int AGENTS = 6;
 
     private static final int MISSED_ONE_IN = 8;
     private static final long NO_SESSION = -1;
 
-    /** Whether the node works. */
+    /** The lifecycle state of a node. */
     public enum State {
-        /** A process runs. */
+        /** The process is running. */
         UP,
-        /** No process runs; it can be started. */
+        /** The process is stopped and can be started. */
         DOWN,
-        /** What is on the disk was damaged and the process refuses to start: an operator would have to help. */
+        /** Startup failed because the disk is corrupt; manual repair would be required. */
         DAMAGED
     }
 
@@ -54,7 +54,9 @@ public final class SimNode {
     private @Nullable NodeProcess process;
 
     /**
-     * @param random of this node alone
+     * Creates a stopped node.
+     *
+     * @param random source of randomness used only by this node
      */
     public SimNode(
             NodeSettings settings,
@@ -83,9 +85,9 @@ public final class SimNode {
     }
 
     /**
-     * Starts a process.
+     * Starts the process.
      *
-     * @return why it could not start, or null if it runs
+     * @return the startup failure, or null if the process is running
      */
     public @Nullable FaultException start() {
         if (state == State.UP) {
@@ -105,7 +107,11 @@ public final class SimNode {
         }
     }
 
-    /** Ends the process without warning. Its power is cut, or it is killed and the system lives on. */
+    /**
+     * Terminates the process abruptly.
+     *
+     * @param power true for a power loss, false for a process kill, which preserves the page cache
+     */
     public void crash(boolean power) {
         process = null;
         if (state == State.UP) {
@@ -119,9 +125,9 @@ public final class SimNode {
     }
 
     /**
-     * Runs the agents for one turn.
+     * Runs one duty cycle of the agents.
      *
-     * @return the fault that ends the process, or null; the caller looks at it once more and lets it {@link #crash}
+     * @return a fatal fault, or null; after a fault the caller checks the node's state and then calls {@link #crash}
      */
     public @Nullable FaultException turn() {
         NodeProcess running = process;
@@ -150,7 +156,7 @@ public final class SimNode {
             if (ended.getCause() instanceof FaultException fault) {
                 return fault;
             }
-            throw new IllegalStateException("node " + nodeId + " ended: " + ended.getCause(), ended);
+            throw new IllegalStateException("agent on node " + nodeId + " terminated: " + ended.getCause(), ended);
         } catch (Exception broken) {
             throw new IllegalStateException("node " + nodeId + " threw " + broken, broken);
         }
@@ -165,46 +171,46 @@ public final class SimNode {
         }
     }
 
-    /** A packet has come; it is lost if no process listens. */
+    /** Delivers a packet, or drops it if the process is not running. */
     public void arrived(int channel, byte[] bytes) {
         if (process != null) {
             process.streams.arrived(channel, bytes);
         }
     }
 
-    /** Stops the process for a while, as a garbage collection or a suspended machine would. */
+    /** Pauses the process, simulating a garbage collection pause or a suspended machine. */
     public void pause(long durationNs) {
         pausedUntilNs = world.nanoTime() + durationNs;
     }
 
-    /** Returns whether the process is being paused. */
+    /** Returns whether the process is paused. */
     public boolean isPaused() {
         return world.nanoTime() < pausedUntilNs;
     }
 
-    /** Ends a pause. */
+    /** Resumes a paused process. */
     public void resume() {
         pausedUntilNs = 0;
     }
 
-    /** Makes every force of this process take longer. */
+    /** Sets the additional latency of every sync in the current process. */
     public void slowForces(long byNs) {
         if (process != null) {
             process.force.slow(byNs);
         }
     }
 
-    /** Returns the node's number. */
+    /** Returns the node id. */
     public int nodeId() {
         return nodeId;
     }
 
-    /** Returns whether the node works. */
+    /** Returns the lifecycle state. */
     public State state() {
         return state;
     }
 
-    /** Returns whether a process runs. */
+    /** Returns whether the process is running. */
     public boolean isUp() {
         return state == State.UP;
     }
@@ -219,12 +225,12 @@ public final class SimNode {
         return clock;
     }
 
-    /** Returns how many processes this node has had. */
+    /** Returns the incarnation number, which increases with every start attempt. */
     public long incarnation() {
         return incarnation;
     }
 
-    /** Returns how many snapshots this node has had from others. */
+    /** Returns the number of snapshots installed from peers. */
     public long installedSnapshots() {
         return snapshots.stream().mapToLong(SimSnapshots::installedCount).sum();
     }
@@ -236,37 +242,37 @@ public final class SimNode {
         return process;
     }
 
-    /** Returns the running process's consensus state of a group. */
+    /** Returns a group's Raft core. The node must be running. */
     public RaftGroup raft(int groupId) {
         return running().groups.get(groupId).raft();
     }
 
-    /** Returns the running process's state of a group. */
+    /** Returns a group's state machine. The node must be running. */
     public StateMachine state(int groupId) {
         return running().groups.get(groupId).state();
     }
 
-    /** Returns the newest shard table that the running process has heard of. */
+    /** Returns the node's latest shard table. The node must be running. */
     public ShardTable table() {
         return running().router.table();
     }
 
-    /** Puts a command into the running process's way in, as if it had come to it itself; one that finds no room is lost. */
+    /** Offers a command to the inbound ring as a local proposal. The command is dropped if the ring is full. */
     public void propose(int groupId, byte[] command) {
         running().ring.offerProposal(groupId, NO_SESSION, 0, new UnsafeBuffer(command), 0, command.length);
     }
 
-    /** Returns the running process's log of a group. */
+    /** Returns a group's log. The node must be running. */
     public GroupLog log(int groupId) {
         return running().groups.get(groupId).log();
     }
 
-    /** Returns whether the running process's journal has staged what it has not written. */
+    /** Returns whether the journal has staged records that are not yet written. */
     public boolean hasStaged() {
         return running().journal.hasStaged();
     }
 
-    /** Returns the index that the running process has applied of a group. */
+    /** Returns a group's applied index. The node must be running. */
     public long appliedIndex(int groupId) {
         return running().groups.get(groupId).applied().get();
     }

@@ -10,20 +10,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's snapshots, as durable as its disk. In memory: the files of real checkpoints are tested where they are written. The
- * one before the newest is kept, because a peer may be in the middle of it.
+ * In-memory snapshot store of one replica, which survives simulated crashes. Real checkpoint files are tested
+ * separately. The previous snapshot is retained because a peer may still be receiving it.
  */
 final class SimSnapshots implements SnapshotStore {
     private static final long CANNOT_RECEIVE = -1;
 
-    /** A state and where it belongs. */
+    /** Serialized state with its log index, term and membership. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Snapshot(long index, long term, Membership membership, byte[] bytes) {}
 
-    /** Takes an installed snapshot's state over. */
+    /** Loads received snapshots into the state machine. */
     @FunctionalInterface
     interface Installer {
-        /** The state machine must become this. */
+        /** Replaces the state machine's state with the snapshot. */
         void install(Snapshot snapshot);
     }
 
@@ -42,14 +42,14 @@ final class SimSnapshots implements SnapshotStore {
         return newest;
     }
 
-    /** A process begins: what was being received is gone. */
+    /** Attaches a newly started process and discards any partially received snapshot. */
     void begin(Installer newInstaller) {
         installer = newInstaller;
         incomingIndex = 0;
         held = 0;
     }
 
-    /** Returns how many snapshots came from peers. */
+    /** Returns the number of snapshots installed from peers. */
     long installedCount() {
         return installedCount;
     }
@@ -121,7 +121,7 @@ final class SimSnapshots implements SnapshotStore {
     public void install(long index, long term, Membership membership) {
         Installer current = installer;
         if (current == null || index != incomingIndex || held != incomingLength) {
-            throw new IllegalStateException("snapshot " + index + " is not whole: " + held + " of " + incomingLength);
+            throw new IllegalStateException("snapshot " + index + " is incomplete: received " + held + " of " + incomingLength + " bytes");
         }
         byte[] bytes = new byte[(int) incomingLength];
         new UnsafeBuffer(incoming.byteArray()).getBytes(0, bytes);

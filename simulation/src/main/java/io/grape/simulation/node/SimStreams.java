@@ -10,15 +10,18 @@ import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One process's streams on the virtual network: two queues in, and a way out. */
+/**
+ * A process's transport on the virtual network: inbound queues for Raft and client messages, and outbound streams to
+ * peers and clients.
+ */
 public final class SimStreams implements NodeStreams, PeerSender {
-    /** Raft messages between nodes. */
+    /** Channel for Raft messages between nodes. */
     public static final int RAFT = 1;
 
-    /** Requests of clients. */
+    /** Channel for client requests. */
     public static final int INGRESS = 2;
 
-    /** Replies to clients. */
+    /** Channel for responses to clients. */
     public static final int EGRESS = 3;
 
     private static final String CHANNEL_PREFIX = "sim:";
@@ -88,7 +91,7 @@ public final class SimStreams implements NodeStreams, PeerSender {
         return new Egress(Integer.parseInt(channel.substring(CHANNEL_PREFIX.length())));
     }
 
-    /** The way to one client, on the stream that was current when it was opened. */
+    /** The response stream to one client. It is disconnected permanently when the link is reset. */
     private final class Egress implements ClientEgress {
         private final int client;
         private final int stream;

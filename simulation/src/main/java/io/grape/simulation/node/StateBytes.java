@@ -10,7 +10,7 @@ import java.util.Map;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** All of a simulated replica's state as bytes: what the state machine saves, then each collection's points. */
+/** Serializes a simulated replica: the state machine's saved state, followed by the points of each collection. */
 final class StateBytes {
     private StateBytes() {}
 
@@ -20,7 +20,7 @@ final class StateBytes {
         out.putInt(0, state.length);
         out.putBytes(Integer.BYTES, state);
         int at = Integer.BYTES + state.length;
-        // Group 0 knows the collections and holds no points.
+        // The metadata group has catalog entries but stores no points.
         List<Collection> collections = machine.catalog().all().stream()
                 .filter(collection -> !(collection.store() instanceof NoStore))
                 .toList();
@@ -28,7 +28,7 @@ final class StateBytes {
         at += Integer.BYTES;
         for (Collection collection : collections) {
             if (!(collection.store() instanceof MemoryStore points)) {
-                throw new IllegalStateException("collection " + collection.id() + " is not in memory");
+                throw new IllegalStateException("collection " + collection.id() + " does not use an in-memory store");
             }
             out.putInt(at, collection.id());
             at = points.save(out, at + Integer.BYTES);

@@ -1,12 +1,14 @@
 /**
- * A simulated node: the product's own agents, journal, consensus, state machine and sessions, wired to a virtual world.
+ * Simulated nodes, which run production components in a virtual environment.
  *
- * <p>What is real: {@code InboundAgent} with its request gate and sessions, {@code ConsensusAgent}, {@code ForceAgent},
- * {@code Journal} with its recovery and recycling, {@code ApplyAgent}, {@code StateMachine} and {@code QueryAgent}. What is not:
- * Aeron is a {@link io.grape.simulation.world.VirtualNetwork}, the disk a {@link io.grape.simulation.world.VirtualDisk}, threads
- * are turns drawn from the seed, points lie in memory instead of mapped files, and so do snapshots, which are durable the moment
- * they are taken: the files of checkpoints, their writing and their checks are not simulated. A node has one pipeline with one
- * group, and forces before it answers.
+ * <p>The production components are {@code InboundAgent} with request dispatch and sessions, {@code ConsensusAgent},
+ * {@code ForceAgent}, {@code Journal} with recovery and segment recycling, {@code ApplyAgent}, {@code StateMachine}
+ * and {@code QueryAgent}.
+ *
+ * <p>{@link io.grape.simulation.world.VirtualNetwork} replaces Aeron, {@link io.grape.simulation.world.VirtualDisk}
+ * replaces the file system, and seeded scheduling of duty cycles replaces threads. Points and snapshots are stored in
+ * memory, and snapshots are durable immediately, so writing and verifying checkpoint files is not simulated. Each
+ * node runs all its groups on one pipeline and syncs before acknowledging.
  */
 @NullMarked
 package io.grape.simulation.node;

@@ -19,11 +19,11 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One request and the rows that it has in the history: a row for each point. Errors but a version
- * mismatch leave rows open, because a write whose last attempt was refused may have been carried out by an earlier one.
+ * An in-flight request and its history operations, one per point. Errors other than a version mismatch leave the
+ * outcome unknown, because an earlier attempt of a rejected write may have been executed.
  */
 final class PendingOperation implements ReplyHandler {
-    /** What a request is. */
+    /** The type of a request. */
     enum Kind {
         CREATE,
         WRITE,
@@ -36,7 +36,9 @@ final class PendingOperation implements ReplyHandler {
     private final Kind kind;
     private final long[] keys;
     private final int[] rows;
-    /** Group that each key was asked of, by the pinned table; of a search whose parts may be behind only. */
+    /**
+     * The group queried for each key according to the pinned shard table. Empty except for non-linearizable searches.
+     */
     private final int[] groups;
 
     private final Map<Integer, Long> parts = new HashMap<>();
@@ -68,7 +70,7 @@ final class PendingOperation implements ReplyHandler {
             case WriteReplyDecoder.TEMPLATE_ID -> onWritten(buffer, offset);
             case GetReplyDecoder.TEMPLATE_ID -> onPoints(buffer, offset);
             case SearchReplyDecoder.TEMPLATE_ID -> onHits(buffer, offset);
-            default -> throw new IllegalStateException("a client was answered with template " + templateId);
+            default -> throw new IllegalStateException("unexpected response template id: " + templateId);
         }
         owner.ended(true);
     }
@@ -90,13 +92,13 @@ final class PendingOperation implements ReplyHandler {
     private void onPoints(DirectBuffer buffer, int offset) {
         PointCursor points = new PointCursor().wrap(buffer, offset);
         if (points.count() != keys.length) {
-            // The rows of the others would stay open, and say nothing.
-            throw new IllegalStateException("asked for " + keys.length + " points and was given " + points.count());
+            // Omitted points would remain pending in the history and escape checking.
+            throw new IllegalStateException("requested " + keys.length + " points but received " + points.count());
         }
         byte[] payload = new byte[Long.BYTES];
         for (int i = 0; points.next(); i++) {
             if (points.id() != keys[i]) {
-                throw new IllegalStateException("asked for point " + keys[i] + " and was given " + points.id());
+                throw new IllegalStateException("requested point " + keys[i] + " but received " + points.id());
             }
             owner.sawVersion(keys[i], points.version());
             long position = owner.position(points.groupId(), keys[i], points.index());
@@ -116,13 +118,13 @@ final class PendingOperation implements ReplyHandler {
         parts.put(groupId, index);
     }
 
-    /** What the product's own merge of all groups' answers came to. */
+    /** Records a search result that the production client merged from the per-group responses. */
     private void onHits(DirectBuffer buffer, int offset) {
         HitCursor hits = new HitCursor().wrap(buffer, offset);
         Map<Long, Long> versions = new HashMap<>();
         while (hits.next()) {
             if (versions.put(hits.id(), hits.version()) != null) {
-                throw new Violation(Violation.Rule.ONE_OWNER, "a search found point " + hits.id() + " twice");
+                throw new Violation(Violation.Rule.ONE_OWNER, "search returned point " + hits.id() + " twice");
             }
         }
         for (int i = 0; i < keys.length; i++) {
@@ -137,12 +139,12 @@ final class PendingOperation implements ReplyHandler {
             }
         }
         if (!versions.isEmpty()) {
-            throw new IllegalStateException("a search found points that nobody wrote: " + versions);
+            throw new IllegalStateException("search returned points that were never written: " + versions);
         }
         parts.forEach(owner::saw);
     }
 
-    /** Whoever owned the point's shard last, of all that answered, has told of it. */
+    /** Returns the highest position among the responding groups, which is that of the shard's most recent owner. */
     private long newest(long key) {
         long newest = 0;
         for (Map.Entry<Integer, Long> part : parts.entrySet()) {
@@ -154,7 +156,8 @@ final class PendingOperation implements ReplyHandler {
     @Override
     public void onError(ErrorCode code, String text) {
         if (code == ErrorCode.VERSION_MISMATCH) {
-            // The state remembers this answer, so that no attempt was carried out; only single points have conditions.
+            // Retries get the same deduplicated outcome, so no attempt was executed. Only single-point writes are
+            // conditional.
             history.mismatch(rows[0], Outcome.NOT_SAID, clock.nanoTime());
         }
         owner.ended(false);

@@ -16,7 +16,10 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Encodes a client's requests; what only the session core knows is left zero. Returns lengths in bytes. */
+/**
+ * Encodes client requests, leaving the session fields for the client core to fill in. Each method returns the encoded
+ * length in bytes.
+ */
 final class RequestWriter {
     private static final int DIMENSION = 2;
 
@@ -34,9 +37,9 @@ final class RequestWriter {
     }
 
     /**
-     * Encodes an upsert whose points all carry the value as payload.
+     * Encodes an upsert in which every point has {@code value} as its payload.
      *
-     * @param expectedVersion of every point, see {@link io.grape.client.PointBatch#ifVersion}
+     * @param expectedVersion version precondition for every point
      */
     int upsert(MutableDirectBuffer buffer, int collectionId, long[] keys, long value, long expectedVersion) {
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, header);

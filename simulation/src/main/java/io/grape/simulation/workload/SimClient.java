@@ -26,19 +26,20 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * One client: the real session core, turned by the simulation, with a few requests in flight on a few points.
+ * A simulated client. Drives the production client core with a few concurrent random requests on a small set of
+ * points, and records them in the history.
  */
 public final class SimClient {
-    /** Points that all clients write to: few, so that they meet. */
+    /** Number of points shared by all clients, kept small to cause contention. */
     public static final int KEYS = 6;
 
-    /** What a client does at the end of a run. */
+    /** The final operation that a client must complete at the end of a run. */
     public enum Goal {
-        /** Nothing. */
+        /** No final operation. */
         NONE,
         /** Writes one point. */
         WRITE,
-        /** Reads all points, one after the other. */
+        /** Reads all points sequentially. */
         READ
     }
 
@@ -58,7 +59,7 @@ public final class SimClient {
     private final SimClientNetwork network;
     private final ClientCore core;
     private final RequestWriter writer = new RequestWriter();
-    /** What the client last read of each point, or wrote to it: what its conditional writes expect. */
+    /** The last version read for each point, used as the expected version of conditional writes. */
     private final long[] versions = new long[KEYS + 1];
 
     private int collectionId;
@@ -75,9 +76,11 @@ public final class SimClient {
     private final int nodes;
 
     /**
-     * @param address on the network; also makes the client's id
-     * @param nodes   in the cluster
-     * @param random  of this client alone
+     * Creates a client.
+     *
+     * @param address network address, also used as the client id
+     * @param nodes number of nodes in the cluster
+     * @param random source of randomness used only by this client
      */
     public SimClient(
             int address,
@@ -109,7 +112,7 @@ public final class SimClient {
                 random.nextLong());
     }
 
-    /** Returns the shards that the points of the first collection lie in. */
+    /** Returns the shards that contain the workload's points. */
     public static List<Integer> shardsOfKeys(int shardCount) {
         int bits = Integer.numberOfTrailingZeros(shardCount);
         return LongStream.rangeClosed(1, KEYS)
@@ -118,17 +121,17 @@ public final class SimClient {
                 .toList();
     }
 
-    /** A packet has come. */
+    /** Delivers a packet to the client. */
     public void arrived(byte[] bytes) {
         network.arrived(bytes);
     }
 
-    /** Asks for nothing more on its own. */
+    /** Stops issuing random requests. */
     public void quiet() {
         isQuiet = true;
     }
 
-    /** Does a turn of the session core, and asks for something now and then. */
+    /** Runs one duty cycle of the client core and sends a request if one is due. */
     public void turn() {
         core.doWork();
         if (isQuiet && goal != Goal.NONE && !isGoalMet && inFlight == 0) {
@@ -179,7 +182,7 @@ public final class SimClient {
         }
     }
 
-    /** One key, or two of the same group: what the session core sends is for one group. */
+    /** Returns one key, or two keys in the same group, because each request targets a single group. */
     private long[] someKeys() {
         long first = 1L + random.nextInt(KEYS);
         long second = first % KEYS + 1;
@@ -240,7 +243,10 @@ public final class SimClient {
                 buffer -> writer.get(buffer, collectionId, keys, consistency, minPosition));
     }
 
-    /** All points: a part for each group that owns one of them by the table that is pinned, merged as the product does. */
+    /**
+     * Searches all points. Sends one request per owning group in the pinned shard table and merges the responses with
+     * the production code.
+     */
     private void search(Consistency consistency) {
         ShardTable table = table();
         long firstKey = 1L + random.nextInt(KEYS);
@@ -294,7 +300,7 @@ public final class SimClient {
             ToIntFunction<MutableDirectBuffer> encoder) {
         RequestSlot slot = core.tryAcquire();
         if (slot == null) {
-            throw new IllegalStateException("client " + clientId + " has no slot for its request number " + inFlight);
+            throw new IllegalStateException("client " + clientId + " has no free request slot: inFlight=" + inFlight);
         }
         core.submit(slot, encoder.applyAsInt(slot.buffer()), isWrite, target, groupId, handler, TIMEOUT_NS);
     }
@@ -308,7 +314,7 @@ public final class SimClient {
         return listener.onAcknowledged(collectionId, groupId, clientId, network.sequenceOf(correlationId), index);
     }
 
-    /** Returns where an index of a group's log stands among all versions of a point. */
+    /** Maps a group's log index to a position in the point's version order. */
     long position(int groupId, long key, long index) {
         return listener.position(groupId, collectionId, key, index);
     }
@@ -327,17 +333,17 @@ public final class SimClient {
         isGoalInFlight = false;
     }
 
-    /** Returns the requests that were answered. */
+    /** Returns the number of requests that completed successfully. */
     public long completed() {
         return completed;
     }
 
-    /** Returns the requests without an outcome. */
+    /** Returns the number of requests in flight. */
     public int inFlight() {
         return inFlight;
     }
 
-    /** Notes what a read showed of a point. */
+    /** Records the version that a read returned for a point. */
     void sawVersion(long key, long version) {
         versions[(int) key] = version;
     }
@@ -356,14 +362,14 @@ public final class SimClient {
                 : history.readAt(clientId, 0, key, position(groupId, key, minPosition), world.nanoTime());
     }
 
-    /** From now on does one thing only, again until it is answered. */
+    /** Sets the final operation, which is retried until it succeeds once the random workload has stopped. */
     public void finish(Goal newGoal) {
         goal = newGoal;
         isGoalMet = false;
         goalKey = 1;
     }
 
-    /** Returns whether the goal's request was answered. */
+    /** Returns whether the final operation has succeeded. */
     public boolean isGoalMet() {
         return isGoalMet;
     }

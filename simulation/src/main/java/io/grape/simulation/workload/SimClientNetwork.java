@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One client's place on the virtual network. */
+/** A client's transport on the virtual network. */
 final class SimClientNetwork implements ClientNetwork {
     private final VirtualNetwork network;
     private final int address;
@@ -31,7 +31,7 @@ final class SimClientNetwork implements ClientNetwork {
         this.address = address;
     }
 
-    /** Remembers which sequence a write has, because the core tells no one. */
+    /** Records the sequence number of an outgoing write, which the client core does not expose. */
     private void noteSequence(DirectBuffer buffer, int offset) {
         Operation operation = Operation.of(header.wrap(buffer, offset).templateId());
         if (operation != null && operation.kind() == Operation.Kind.WRITE) {
@@ -42,7 +42,7 @@ final class SimClientNetwork implements ClientNetwork {
         }
     }
 
-    /** Returns the sequence of the write that was sent under a correlation id. */
+    /** Returns the sequence number of the write with the given correlation id. */
     long sequenceOf(long correlationId) {
         return sequences.get(correlationId);
     }

@@ -2,15 +2,17 @@ package io.grape.simulation.workload;
 
 import java.util.function.LongUnaryOperator;
 
-/** Hears what clients were told, and knows what they are not told. */
+/** Receives client acknowledgements and supplies the version information that responses do not contain. */
 public interface WorkloadListener {
     /**
-     * A client was told that its write is done.
+     * Called when a client receives a write acknowledgement.
      *
-     * @return the version that the write gave to a point
+     * @return a function from point key to the version that the write assigned
      */
     LongUnaryOperator onAcknowledged(int collectionId, int groupId, long clientId, long sequence, long index);
 
-    /** Returns where an index of a group's log stands among all versions of a point, whichever groups they were written in. */
+    /**
+     * Maps a group's log index to a position in the point's version order, which spans all groups that have owned it.
+     */
     long position(int groupId, int collectionId, long key, long index);
 }

@@ -1,6 +1,6 @@
 /**
- * What clients do to a simulated cluster: the client's real session and retry core on the virtual network, random requests, and
- * a record of what was asked and answered.
+ * The simulated client workload. Clients run the production session and retry logic on the virtual network, issue
+ * random requests, and record calls and responses for linearizability checking.
  */
 @NullMarked
 package io.grape.simulation.workload;

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which chunks of hand-offs never arrive, in a run that loses any: one in three, until faults end. The first replica that comes to an entry decides for all,
- * and for every replay.
+ * Selects the migration chunks to drop in runs with chunk loss: one in three until the cluster is healed. The
+ * decision is made when an entry is first applied, and is reused for all replicas and replays.
  */
 public final class ChunkLoss {
     private static final int ONE_IN = 3;
@@ -21,12 +21,15 @@ public final class ChunkLoss {
         return decided.computeIfAbsent(new Place(groupId, index), _ -> !hasEnded && scattered(index) % ONE_IN == 0);
     }
 
-    /** No further chunk is lost. A sender waits twice as long after each attempt that fails, so without an end no patience would do. */
+    /** Stops dropping chunks. Senders back off exponentially, so continued loss could exceed any liveness timeout. */
     public void end() {
         hasEnded = true;
     }
 
-    /** Attempts take equally many entries each: were every third entry lost, it could be the same chunk of all of them. */
+    /**
+     * Hashes the index. Each attempt uses the same number of entries, so dropping every third entry could drop the
+     * same chunk every time.
+     */
     private static long scattered(long index) {
         return (index * GOLDEN) >>> 40;
     }

@@ -1,23 +1,23 @@
 package io.grape.simulation.world;
 
 /**
- * How a link treats what it carries.
+ * The fault rates and latency of a network link.
  *
- * @param lostPerMille      packets that never arrive
- * @param doubledPerMille   packets that arrive twice
- * @param reorderedPerMille packets that may arrive before earlier ones
- * @param minDelayNs        shortest way
- * @param maxDelayNs        longest way
+ * @param lostPerMille packets dropped, per thousand
+ * @param doubledPerMille packets duplicated, per thousand
+ * @param reorderedPerMille packets that may overtake earlier ones, per thousand
+ * @param minDelayNs minimum one-way delay
+ * @param maxDelayNs maximum one-way delay
  */
 public record LinkQuality(
         int lostPerMille, int doubledPerMille, int reorderedPerMille, long minDelayNs, long maxDelayNs) {
-    /** Nothing lost, 50 to 300 us, in order. */
+    /** Lossless, in-order delivery with a delay of 50 to 300 microseconds. */
     public static final LinkQuality GOOD = new LinkQuality(0, 0, 0, 50_000, 300_000);
 
-    /** Checks the values. */
+    /** Validates the delay range. */
     public LinkQuality {
         if (minDelayNs < 0 || maxDelayNs < minDelayNs) {
-            throw new IllegalArgumentException("delays from " + minDelayNs + " to " + maxDelayNs + " ns");
+            throw new IllegalArgumentException("invalid delay range: " + minDelayNs + " to " + maxDelayNs + " ns");
         }
     }
 }

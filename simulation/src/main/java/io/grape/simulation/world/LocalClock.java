@@ -3,8 +3,8 @@ package io.grape.simulation.world;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * One machine's monotonic clock: it starts anywhere, runs a little too fast or too slow, and jumps ahead when the machine was
- * suspended. Monotonic clocks never go back, so neither does this one.
+ * A machine's monotonic clock. It has an arbitrary origin, can drift, and can jump forward as after a suspension, but
+ * never moves backwards.
  */
 public final class LocalClock implements NanoClock {
     private static final long MILLION = 1_000_000;
@@ -15,8 +15,10 @@ public final class LocalClock implements NanoClock {
     private long localBaseNs;
 
     /**
-     * @param world   the simulation's time
-     * @param startNs what this clock shows now
+     * Creates a clock.
+     *
+     * @param world the global simulation clock
+     * @param startNs initial reading of this clock
      */
     public LocalClock(NanoClock world, long startNs) {
         this.world = world;
@@ -30,19 +32,19 @@ public final class LocalClock implements NanoClock {
         return localBaseNs + elapsedNs + elapsedNs * driftPerMillion / MILLION;
     }
 
-    /** Jumps ahead. */
+    /** Moves the clock forward by the given amount. */
     public void jump(long byNs) {
         if (byNs < 0) {
-            throw new IllegalArgumentException("a monotonic clock cannot go back by " + -byNs + " ns");
+            throw new IllegalArgumentException("clock jump must not be negative: " + byNs + " ns");
         }
         rebase();
         localBaseNs += byNs;
     }
 
-    /** Runs too fast from now on by so many parts of a million, or too slow if negative. */
+    /** Sets the drift in parts per million. A negative value makes the clock run slow. */
     public void drift(long perMillion) {
         if (perMillion <= -MILLION) {
-            throw new IllegalArgumentException("a clock must run forward: " + perMillion);
+            throw new IllegalArgumentException("clock drift must be greater than -1000000 ppm: " + perMillion);
         }
         rebase();
         driftPerMillion = perMillion;

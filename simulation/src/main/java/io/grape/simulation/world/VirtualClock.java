@@ -2,7 +2,7 @@ package io.grape.simulation.world;
 
 import org.agrona.concurrent.NanoClock;
 
-/** The time of the whole simulation, nanoseconds. It moves only when it is told to, and never back. */
+/** The global simulation clock, in nanoseconds. It is monotonic and changes only through {@link #advance}. */
 public final class VirtualClock implements NanoClock {
     private long nowNs;
 
@@ -11,10 +11,10 @@ public final class VirtualClock implements NanoClock {
         return nowNs;
     }
 
-    /** Lets time pass. */
+    /** Advances the clock by the given amount. */
     public void advance(long byNs) {
         if (byNs < 0) {
-            throw new IllegalArgumentException("time cannot go back by " + -byNs + " ns");
+            throw new IllegalArgumentException("time step must not be negative: " + byNs + " ns");
         }
         nowNs += byNs;
     }

@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * One machine's disk, which outlives its processes.
+ * A simulated disk whose contents persist across process restarts.
  *
- * <p>What was written and not forced survives a power cut sector by sector, in any combination. Names likewise: a file that was
- * made or removed since its directory was last forced may or may not be there. A sector is written whole or not at all.
+ * <p>Sector writes are atomic. On power loss, each unsynced sector independently survives or is lost. Likewise, a
+ * file created or deleted since the last directory sync may or may not exist afterwards.
  */
 public final class VirtualDisk implements FileOps {
-    /** What a disk writes whole or not at all. */
+    /** Size of the atomic write unit. */
     public static final int SECTOR_BYTES = 512;
 
     private final SplittableRandom random;
@@ -32,8 +32,10 @@ public final class VirtualDisk implements FileOps {
     private boolean forgetsForces;
 
     /**
-     * @param capacityBytes in all
-     * @param random        draws what survives
+     * Creates an empty disk.
+     *
+     * @param capacityBytes total capacity
+     * @param random decides which unsynced data survives a failure
      */
     public VirtualDisk(long capacityBytes, SplittableRandom random) {
         this.capacityBytes = capacityBytes;
@@ -44,22 +46,22 @@ public final class VirtualDisk implements FileOps {
         return random;
     }
 
-    /** Leaves no room, or gives it back. */
+    /** Sets whether the disk reports no free space. */
     public void full(boolean newFull) {
         isFull = newFull;
     }
 
-    /** Makes the next force fail. */
+    /** Makes the next sync fail. */
     public void failNextForce() {
         failsNextForce = true;
     }
 
-    /** Takes back a failure that has not happened. */
+    /** Cancels a pending sync failure. */
     public void noFailure() {
         failsNextForce = false;
     }
 
-    /** From now on forces answer that all is well and do nothing: a disk that lies. */
+    /** Makes all later syncs report success without persisting anything. */
     public void forgetForces() {
         forgetsForces = true;
     }
@@ -80,7 +82,7 @@ public final class VirtualDisk implements FileOps {
         }
     }
 
-    /** The power goes. */
+    /** Simulates a power loss, discarding a random subset of the unsynced changes. */
     public void cutPower() {
         TreeMap<Path, VirtualFile> survivors = new TreeMap<>();
         TreeMap<Path, VirtualFile> all = new TreeMap<>(forcedNames);
@@ -98,18 +100,19 @@ public final class VirtualDisk implements FileOps {
         failsNextForce = false;
     }
 
-    /** The process is killed, and the machine goes on. */
+    /** Simulates a process kill, which preserves the page cache. */
     public void kill() {
         files.values().forEach(VirtualFile::kill);
         failsNextForce = false;
     }
 
     /**
-     * Flips one bit of what is on the platters, in a file that a later one follows which a power cut cannot take away.
+     * Flips one durable bit in a file that is followed by a durable file, so that the corruption cannot be mistaken
+     * for a torn write.
      *
-     * @param suffix of the files' names
-     * @param age    tells from a file's content which is later
-     * @return whether anything was flipped
+     * @param suffix file name suffix of the candidates
+     * @param age extracts a file's sequence number from its content
+     * @return whether a bit was flipped
      */
     public boolean flipBit(String suffix, ToLongFunction<ByteBuffer> age) {
         List<VirtualFile> found = files.values().stream()
@@ -128,7 +131,7 @@ public final class VirtualDisk implements FileOps {
         return file.flipBit(random, (int) file.length());
     }
 
-    /** Returns whether a flipped bit is still there. */
+    /** Returns whether any file still contains a flipped bit. */
     public boolean isDamaged() {
         return files.values().stream().anyMatch(VirtualFile::isDamaged);
     }
@@ -147,7 +150,7 @@ public final class VirtualDisk implements FileOps {
     @Override
     public JournalFile create(Path path) throws IOException {
         if (files.containsKey(path)) {
-            throw new IOException(path + " exists");
+            throw new IOException(path + " already exists");
         }
         VirtualFile file = new VirtualFile(this, path);
         files.put(path, file);

@@ -8,7 +8,7 @@ import java.util.BitSet;
 import java.util.SplittableRandom;
 
 /**
- * A file of a {@link VirtualDisk}: what programs see (the page cache) and what the platters hold, sector by sector.
+ * A file on a {@link VirtualDisk}. Models the page cache and the durable contents separately, at sector granularity.
  */
 final class VirtualFile implements JournalFile {
     private static final int SECTOR_BYTES = VirtualDisk.SECTOR_BYTES;
@@ -54,9 +54,9 @@ final class VirtualFile implements JournalFile {
     @Override
     public void force() throws IOException {
         if (disk.mustFailForce()) {
-            // What a failed force leaves: pages that are marked clean and may never reach the platters.
+            // A failed fsync marks pages clean even though they may never be persisted.
             surviveInPart(disk.random());
-            throw new IOException("Input/output error (simulated force of " + path + ")");
+            throw new IOException("Input/output error (simulated sync of " + path + ")");
         }
         if (disk.forgetsForces()) {
             return;
@@ -90,21 +90,21 @@ final class VirtualFile implements JournalFile {
         unforced.clear();
     }
 
-    /** The power goes: each unforced sector is on the platters or is not, as chance has it. */
+    /** Simulates a power loss: each dirty sector is randomly persisted or lost. */
     void cutPower(SplittableRandom random) {
         surviveInPart(random);
         cache = ByteBuffer.wrap(platter.clone());
     }
 
-    /** The process is killed: the system still has everything, and will write it back. */
+    /** Simulates a process kill: detaches existing mappings and preserves the page cache. */
     void kill() {
         cache = ByteBuffer.wrap(java.util.Arrays.copyOf(cache.array(), cache.capacity()));
     }
 
     /**
-     * Flips one bit of a sector that is on the platters and holds something.
+     * Flips one bit of a non-zero byte in a synced sector.
      *
-     * @return whether there was such a sector before {@code limit}
+     * @return whether such a byte was found before {@code limit}
      */
     boolean flipBit(SplittableRandom random, int limit) {
         int sectors = Math.min(limit, platter.length) / SECTOR_BYTES;
@@ -120,33 +120,35 @@ final class VirtualFile implements JournalFile {
         return false;
     }
 
-    /** Returns whether a power cut would take nothing of it. */
+    /** Returns whether the file has no dirty sectors. */
     boolean isForced() {
         return unforced.isEmpty();
     }
 
-    /** Returns whether a flipped bit is still there. */
+    /** Returns whether the file still contains a flipped bit. */
     boolean isDamaged() {
         return !bad.isEmpty();
     }
 
-    /** All of this disk can be read. */
+    /** Does nothing, because read errors are not simulated. */
     @Override
     public void checkReadable(int offset, int lengthBytes) {}
 
-    /** For readers only: simulated nodes use the back end that writes at a position, and crashes need to see each write. */
+    /**
+     * Supports read-only mappings only. Simulated nodes use positional writes, so that dirty sectors can be tracked.
+     */
     @Override
     public ByteBuffer map(boolean writable, int lengthBytes) {
         if (writable) {
-            throw new UnsupportedOperationException("stores into a mapping cannot be followed sector by sector");
+            throw new UnsupportedOperationException("writable mappings are not supported: dirty sectors cannot be tracked");
         }
         return cache.duplicate().limit(lengthBytes).slice();
     }
 
-    /** Never called, since {@link #map} gives no writable mapping to force. */
+    /** Unsupported, because {@link #map} never returns a writable mapping. */
     @Override
     public void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) {
-        throw new UnsupportedOperationException("no mapping is writable");
+        throw new UnsupportedOperationException("writable mappings are not supported");
     }
 
     @Override

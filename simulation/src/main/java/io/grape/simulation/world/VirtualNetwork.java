@@ -8,21 +8,21 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links between addresses, each with one direction, a quality of its own, and streams that can be reset.
+ * A simulated network of unidirectional links, each with its own quality and a stream that can be reset.
  *
- * <p>A link delivers in order unless a packet draws the lot to overtake. While it is cut, what is sent and what is on its way is
- * lost. A reset loses all that is on its way; what follows belongs to a new stream.
+ * <p>A link delivers in order, except for packets randomly selected for reordering. A cut link drops both new and
+ * in-flight packets. A reset drops in-flight packets and starts a new stream.
  */
 public final class VirtualNetwork {
     private static final int PER_MILLE = 1000;
 
-    /** Where packets arrive. */
+    /** Receives delivered packets. */
     @FunctionalInterface
     public interface Receiver {
         /**
-         * A packet has arrived; the bytes are the receiver's.
+         * Called for each delivered packet. The receiver may retain {@code bytes}.
          *
-         * @param channel chosen by the sender, to tell kinds of traffic apart
+         * @param channel traffic type chosen by the sender
          */
         void onPacket(int from, int to, int channel, byte[] bytes);
     }
@@ -36,16 +36,16 @@ public final class VirtualNetwork {
         }
     }
 
-    /** Which lost packets their sender is told of, as by ICMP. */
+    /** Selects which dropped packets produce an ICMP "port unreachable" error at the sender. */
     public enum Refusing {
-        /** A firewall drops such news. */
+        /** No errors are reported, as when a firewall filters ICMP. */
         NEVER,
-        /** Those that reach a machine without a process. */
+        /** Errors are reported for packets that reach a machine with no running process. */
         CLOSED_PORTS,
-        /** Those too that are sent into a cut link: a firewall says that the port of a living process is closed. */
+        /** Errors are also reported for cut links, as when a firewall rejects packets to a live process. */
         CUT_LINKS_TOO;
 
-        /** Every other seed tells of closed ports, and every other of those also lies. */
+        /** Selects a mode: half of the seeds report closed ports, and half of those also report cut links. */
         public static Refusing ofSeed(long seed) {
             return switch (Math.floorMod(seed, 4)) {
                 case 1 -> CLOSED_PORTS;
@@ -75,8 +75,10 @@ public final class VirtualNetwork {
     private long delivered;
 
     /**
-     * @param clock  the simulation's
-     * @param random draws what happens to each packet
+     * Creates a network.
+     *
+     * @param clock the global simulation clock
+     * @param random decides the delay, loss, duplication and reordering of each packet
      */
     public VirtualNetwork(NanoClock clock, SplittableRandom random) {
         this.clock = clock;
@@ -93,39 +95,39 @@ public final class VirtualNetwork {
         return link;
     }
 
-    /** Sets the quality of all links that have none of their own. */
+    /** Sets the default link quality. */
     public void quality(LinkQuality newQuality) {
         quality = newQuality;
     }
 
-    /** Sets the quality of one link; null for that of all. */
+    /** Overrides the quality of one link; null restores the default. */
     public void quality(int from, int to, @Nullable LinkQuality newQuality) {
         link(from, to).quality = newQuality;
     }
 
-    /** Says which losses senders are told of. */
+    /** Sets which dropped packets are reported to their sender. */
     public void refusing(Refusing newRefusing) {
         refusing = newRefusing;
     }
 
-    /** Returns whether senders are ever told of a loss. */
+    /** Returns whether senders can receive "port unreachable" errors. */
     public boolean refuses() {
         return refusing != Refusing.NEVER;
     }
 
-    /** A packet has found no process; the news needs the way back. */
+    /** Records a packet sent to a stopped process. The sender gets an error only if the reverse link is up. */
     public void onClosedPort(int from, int to) {
         if (refuses() && !isCut(to, from)) {
             link(from, to).refusals++;
         }
     }
 
-    /** Returns how many packets of a link were refused. */
+    /** Returns the number of "port unreachable" errors on a link. */
     public long refusals(int from, int to) {
         return link(from, to).refusals;
     }
 
-    /** Cuts or mends a link. */
+    /** Cuts or restores a link. */
     public void cut(int from, int to, boolean isCut) {
         link(from, to).isCut = isCut;
     }
@@ -135,27 +137,27 @@ public final class VirtualNetwork {
         return link(from, to).isCut;
     }
 
-    /** Loses what is on its way, and begins a new stream. */
+    /** Drops a link's in-flight packets and starts a new stream. */
     public void reset(int from, int to) {
         link(from, to).stream++;
     }
 
-    /** Returns the number of a link's stream; another one means that something may be lost in between. */
+    /** Returns a link's stream number. A change indicates that packets may have been lost. */
     public int stream(int from, int to) {
         return link(from, to).stream;
     }
 
-    /** Mends every link. */
+    /** Restores all cut links. */
     public void mend() {
         links.values().forEach(link -> link.isCut = false);
     }
 
-    /** Returns what is lost of hand-offs, whatever the links are like. */
+    /** Returns the loss model for migration chunks, which is independent of link quality. */
     public ChunkLoss chunkLoss() {
         return chunkLoss;
     }
 
-    /** Mends every link, and gives all of them the good quality. */
+    /** Restores all links and resets their quality to {@link LinkQuality#GOOD}. */
     public void heal() {
         mend();
         quality = LinkQuality.GOOD;
@@ -195,9 +197,9 @@ public final class VirtualNetwork {
     }
 
     /**
-     * Delivers what has arrived by now.
+     * Delivers all packets that are due.
      *
-     * @return packets delivered
+     * @return the number of packets delivered
      */
     public int deliver(Receiver receiver) {
         int count = 0;
@@ -213,12 +215,12 @@ public final class VirtualNetwork {
         return count;
     }
 
-    /** Returns the packets that were sent. */
+    /** Returns the number of packets sent. */
     public long sent() {
         return sent;
     }
 
-    /** Returns the packets that arrived. */
+    /** Returns the number of packets delivered. */
     public long delivered() {
         return delivered;
     }

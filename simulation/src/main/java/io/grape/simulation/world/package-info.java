@@ -1,7 +1,7 @@
 /**
- * The world that simulated nodes live in: clocks, a network and disks, all virtual and all seeded.
+ * The deterministic environment of simulated nodes: virtual clocks, network and disks.
  *
- * <p>Knows bytes, names and times; never looks into a message or a file. One thread.
+ * <p>Messages and files are treated as opaque bytes. All classes are single-threaded.
  */
 @NullMarked
 package io.grape.simulation.world;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class SimulateCommandTest {
-    private static final String WALK = "--walk --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
+    private static final String WALK = "--crash-each-step --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
 
     @TempDir
     Path directory;
@@ -26,33 +26,33 @@ class SimulateCommandTest {
         assertThat(run("--seeds", "2", "--from", "5", "--fault-ms", "300", "--clients", "1"))
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString())
-                .contains("seeds 2 of 2, ", "simulated hours, ", " a minute, ", " steps")
-                .contains("every rule held: ");
+                .contains("Seeds 2 of 2, ", "simulated hours, ", " per minute, ", " steps")
+                .contains("All checks passed: ");
     }
 
     @Test
     void aFailureTellsTheFaultsThatItTakesAndTheCommandThatRepeatsIt() throws IOException {
-        assertThat(run("--defect", "DISK_FORGETS_FORCES", "--seeds", "10")).isEqualTo(ExitCode.CHECK_FAILED);
+        assertThat(run("--defect", "DISK_IGNORES_SYNC", "--seeds", "10")).isEqualTo(ExitCode.CHECK_FAILED);
         String text = out.toString();
         assertThat(text)
                 .contains(
-                        "broke a rule: FORCED_IS_KEPT", "faults are enough:", " Crash ", "the last of what happened:");
+                        "failed: SYNCED_IS_DURABLE", "faults reproduce the failure:", " Crash ", "Most recent events:");
         String again = text.lines()
-                .filter(line -> line.startsWith("again: "))
+                .filter(line -> line.startsWith("To reproduce: "))
                 .findFirst()
                 .orElseThrow();
-        String script = text.substring(text.indexOf("enough:\n") + 8, text.indexOf("the last of what"));
+        String script = text.substring(text.indexOf("failure:\n") + 9, text.indexOf("Most recent events"));
         Path file = Files.writeString(directory.resolve("faults"), script);
-        String[] words = (again.substring("again: ./grape simulate ".length()) + " --script " + file).split(" ", -1);
+        String[] words = (again.substring("To reproduce: ./grape simulate ".length()) + " --script " + file).split(" ", -1);
         assertThat(run(words)).isEqualTo(ExitCode.CHECK_FAILED);
         String hash = hash(text);
-        assertThat(hash(out.toString())).as("the same run again").isEqualTo(hash);
+        assertThat(hash(out.toString())).as("event hash of the reproduced run").isEqualTo(hash);
     }
 
     @Test
     void oneSeedIsTold() {
         assertThat(run("--seed", "3", "--fault-ms", "300")).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("every rule held", "seed 3, hash of all events ");
+        assertThat(out.toString()).contains("All checks passed", "Seed 3, event hash ");
     }
 
     @Test
@@ -73,14 +73,14 @@ class SimulateCommandTest {
                         "300"))
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString())
-                .contains("seeds 144 of 144, ", "runs that never came to their step", "every rule held: ");
+                .contains("Seeds 144 of 144, ", "Runs that did not reach their step", "All checks passed: ");
         assertThat(run("--each-step")).isEqualTo(ExitCode.USAGE);
     }
 
     @Test
     void aWalkCutsThePowerOfEachVictimAtEachStep() {
         assertThat(run((WALK + " --seeds 1").split(" ", -1))).as(out::toString).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("seed 1: 242 of 242 power cuts", "every rule held: ");
+        assertThat(out.toString()).contains("Seed 1: 242 of 242 crash points", "All checks passed: ");
     }
 
     @Test
@@ -88,25 +88,25 @@ class SimulateCommandTest {
         assertThat(run((WALK + " --seeds 1 --defect OWNS_BEFORE_COMMIT").split(" ", -1)))
                 .isEqualTo(ExitCode.CHECK_FAILED);
         List<String> lines = out.toString().lines().toList();
-        String rule = lines.get(lines.size() - 2).substring("seed 1 broke a rule: ".length());
+        String rule = lines.get(lines.size() - 2).substring("Seed 1 failed: ".length());
 
         assertThat(run(lines.getLast()
-                        .substring("again: ./grape simulate ".length())
+                        .substring("To reproduce: ./grape simulate ".length())
                         .split(" ", -1)))
                 .isEqualTo(ExitCode.CHECK_FAILED);
-        assertThat(out.toString()).contains("the last of what happened:", rule);
+        assertThat(out.toString()).contains("Most recent events:", rule);
     }
 
     @Test
     void whatCannotBeRunIsRefused() throws IOException {
-        assertThat(run("--walk", "--groups", "3", "--replicas", "3")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("--crash-each-step", "--groups", "3", "--replicas", "3")).isEqualTo(ExitCode.USAGE);
         assertThat(run("--nodes", "1")).isEqualTo(ExitCode.USAGE);
         Path file = Files.writeString(directory.resolve("faults"), "10 Melt 1");
         assertThat(run("--seed", "1", "--script", file.toString())).isEqualTo(ExitCode.USAGE);
     }
 
     private static String hash(String text) {
-        int at = text.lastIndexOf("hash of all events");
+        int at = text.lastIndexOf("event hash");
         return text.substring(at, text.indexOf(',', at));
     }
 

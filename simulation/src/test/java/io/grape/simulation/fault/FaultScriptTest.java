@@ -33,15 +33,15 @@ class FaultScriptTest {
 
     @Test
     void faultsAreInTheOrderOfTime() {
-        FaultScript script = FaultScript.parse("20 Mend\n\n10 Crash 1 0\n");
+        FaultScript script = FaultScript.parse("20 RestoreLinks\n\n10 Crash 1 0\n");
         assertThat(script.faults())
                 .containsExactly(new TimedFault(10, new Fault.Crash(1, 0)), new TimedFault(20, new Fault.Mend()));
-        assertThat(script).hasToString("10 Crash 1 0\n20 Mend");
+        assertThat(script).hasToString("10 Crash 1 0\n20 RestoreLinks");
     }
 
     @Test
     void aLineThatCannotBeReadIsNamed() {
-        for (String line : List.of("10 Melt 1", "ten Mend", "10 Crash 1", "10 Crash 1 x", "10")) {
+        for (String line : List.of("10 Melt 1", "ten RestoreLinks", "10 Crash 1", "10 Crash 1 x", "10")) {
             assertThatThrownBy(() -> FaultScript.parse(line))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(line);

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tries every order of every choice of operations of one point, and judges each as a whole. Shares no code with the checker.
+ * Reference checker that tries every order of one point's operations, with and without each pending write. Shares no
+ * code with the real checker.
  */
 final class BruteForce {
     private final List<Operation> operations = new ArrayList<>();
@@ -51,7 +52,10 @@ final class BruteForce {
         return operation.call() instanceof Call.ReadAt ? Long.MIN_VALUE : operation.invokedAt();
     }
 
-    /** Plays the order: first which write each operation meets, then whether indices exist that rise and fit the answers. */
+    /**
+     * Replays an order: finds the write visible to each operation, then checks that increasing indexes consistent
+     * with the responses exist.
+     */
     private boolean explains(List<Operation> order) {
         Operation stored = null;
         List<Operation> met = new ArrayList<>();
@@ -92,7 +96,7 @@ final class BruteForce {
         return true;
     }
 
-    /** The version that a write's own answer names, or else the first answer that met it and names one. */
+    /** Returns the version reported by a write, or else by the first operation that observed it and reports one. */
     private static long named(List<Operation> order, List<Operation> met, int at) {
         Operation write = order.get(at);
         if (write.outcome() instanceof Outcome.Written written && written.version() != Outcome.NOT_SAID) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Histories whose verdict is known beforehand. Times are in brackets in the comments where they matter. */
+/** Tests the checker on hand-written histories with known verdicts. */
 class LabelledHistoriesTest {
     private static PointHistory history() {
         return new PointHistory();
@@ -20,31 +20,31 @@ class LabelledHistoriesTest {
 
     static Stream<Arguments> goodWritesAndUnknownOutcomes() {
         return Stream.of(
-                Arguments.of("nothing happened", history().exact()),
+                Arguments.of("empty history", history().exact()),
                 Arguments.of(
-                        "a read of a point that nobody wrote",
+                        "read of a point that was never written",
                         history().readNothing(0, 1).exact()),
                 Arguments.of(
-                        "a write and a read after it",
+                        "read after write",
                         history().write(0, 1, 7, 5).read(2, 3, 7, 5).exact()),
                 Arguments.of(
-                        "a read at the same time as a write shows the write",
+                        "read observes a concurrent write",
                         history().write(0, 10, 7, 5).read(1, 2, 7, 5).exact()),
                 Arguments.of(
-                        "a read at the same time as a write does not show it",
+                        "read does not observe a concurrent write",
                         history().write(0, 10, 7, 5).readNothing(1, 2).exact()),
                 Arguments.of(
-                        "a call at the time of an answer is concurrent with it",
+                        "call and response with equal timestamps are concurrent",
                         history().write(0, 5, 7, 5).readNothing(5, 6).exact()),
                 Arguments.of(
-                        "two writes at a time in the order of their versions, not of their calls",
+                        "concurrent writes are ordered by version, not by call time",
                         history()
                                 .write(0, 10, 1, 6)
                                 .write(1, 9, 2, 5)
                                 .read(11, 12, 1, 6)
                                 .exact()),
                 Arguments.of(
-                        "an unknown outcome takes effect late",
+                        "pending write takes effect late",
                         history()
                                 .openWrite(0, 1)
                                 .write(1, 2, 2, 5)
@@ -52,7 +52,7 @@ class LabelledHistoriesTest {
                                 .read(5, 6, 1, 9)
                                 .exact()),
                 Arguments.of(
-                        "an unknown outcome never takes effect",
+                        "pending write never takes effect",
                         history()
                                 .openWrite(0, 1)
                                 .write(1, 2, 2, 5)
@@ -60,7 +60,7 @@ class LabelledHistoriesTest {
                                 .read(50, 60, 2, 5)
                                 .exact()),
                 Arguments.of(
-                        "an unknown delete takes effect between two reads",
+                        "pending delete takes effect between two reads",
                         history()
                                 .write(0, 1, 2, 5)
                                 .openDelete(2)
@@ -68,7 +68,7 @@ class LabelledHistoriesTest {
                                 .readNothing(5, 6)
                                 .exact()),
                 Arguments.of(
-                        "a write that failed for sure leaves no trace",
+                        "failed write has no effect",
                         history().failedWrite(0, 1, 7).readNothing(2, 3).exact()),
                 Arguments.of(
                         "a chain of compare-and-sets",
@@ -83,7 +83,7 @@ class LabelledHistoriesTest {
     static Stream<Arguments> goodConditionsAndPositions() {
         return Stream.of(
                 Arguments.of(
-                        "of two compare-and-sets on one version one is refused",
+                        "one of two compare-and-sets on the same version is rejected",
                         history()
                                 .write(0, 1, 1, 5)
                                 .swap(2, 9, 5, 2, 7)
@@ -91,28 +91,28 @@ class LabelledHistoriesTest {
                                 .read(10, 11, 2, 7)
                                 .exact()),
                 Arguments.of(
-                        "a compare-and-set of unknown outcome is why another one is refused",
+                        "pending compare-and-set causes another to be rejected",
                         history()
                                 .write(0, 1, 1, 5)
                                 .openSwap(2, 5, 2)
                                 .refusedSwap(3, 4, 5, 3, NOT_SAID)
                                 .exact()),
                 Arguments.of(
-                        "a delete that found nothing after a delete that found something",
+                        "second delete finds nothing",
                         history()
                                 .write(0, 1, 1, 5)
                                 .delete(2, 3, 6, 1)
                                 .delete(4, 5, 7, 0)
                                 .exact()),
                 Arguments.of(
-                        "a search shows the past",
+                        "search returns stale data",
                         history()
                                 .write(0, 1, 1, 5)
                                 .write(2, 3, 2, 8)
                                 .search(4, 5, 0, 7, 5)
                                 .exact()),
                 Arguments.of(
-                        "searches of old and new positions in any order",
+                        "searches observe old and new positions in any order",
                         history()
                                 .write(0, 1, 1, 5)
                                 .write(2, 3, 2, 8)
@@ -121,14 +121,14 @@ class LabelledHistoriesTest {
                                 .search(8, 9, 5, 5, 5)
                                 .exact()),
                 Arguments.of(
-                        "a search that raced with the apply thread shows more than its position",
+                        "search racing with the apply thread observes a write beyond its position",
                         history()
                                 .write(0, 1, 1, 5)
                                 .write(2, 6, 2, 8)
                                 .search(3, 7, 5, 7, 8)
                                 .atLeast()),
                 Arguments.of(
-                        "a search that raced with a delete",
+                        "search races with a delete",
                         history()
                                 .write(0, 1, 1, 5)
                                 .delete(2, 6, 8, 1)
@@ -139,10 +139,10 @@ class LabelledHistoriesTest {
     static Stream<Arguments> goodOpenReadsAndTwoPoints() {
         return Stream.of(
                 Arguments.of(
-                        "a read without an answer",
+                        "read without a response",
                         history().openRead(0).write(1, 2, 1, 5).exact()),
                 Arguments.of(
-                        "a write of unknown outcome is read without a version, then with one",
+                        "pending write is read without a version, then with one",
                         history()
                                 .openWrite(0, 1)
                                 .read(1, 2, 1, NOT_SAID)
@@ -150,7 +150,7 @@ class LabelledHistoriesTest {
                                 .write(5, 6, 2, 7)
                                 .exact()),
                 Arguments.of(
-                        "two points do not depend on each other",
+                        "points are independent",
                         history()
                                 .point(1)
                                 .write(0, 1, 1, 5)
@@ -175,10 +175,10 @@ class LabelledHistoriesTest {
                         "lost update",
                         history().write(0, 1, 1, 5).readNothing(2, 3).exact()),
                 Arguments.of(
-                        "read of a value that nobody wrote",
+                        "read of a value that was never written",
                         history().write(0, 1, 1, 5).read(2, 3, 9, 6).exact()),
                 Arguments.of(
-                        "read of a version that no write has",
+                        "read of a version that was never written",
                         history().write(0, 1, 1, 5).read(2, 3, 1, 6).exact()),
                 Arguments.of(
                         "an unacknowledged write was read and then vanished",
@@ -202,13 +202,13 @@ class LabelledHistoriesTest {
                                 .swap(0, 9, ABSENT_VERSION, 2, 6)
                                 .exact()),
                 Arguments.of(
-                        "a compare-and-set is refused for the version that it expects",
+                        "compare-and-set is rejected although the version matches",
                         history()
                                 .write(0, 1, 1, 5)
                                 .refusedSwap(2, 3, 5, 2, NOT_SAID)
                                 .exact()),
                 Arguments.of(
-                        "a refusal names a version that the point did not have",
+                        "rejection reports a version that the point never had",
                         history().write(0, 1, 1, 5).refusedSwap(2, 3, 4, 2, 6).exact()),
                 Arguments.of(
                         "a failed write is read",
@@ -226,7 +226,7 @@ class LabelledHistoriesTest {
                                 .read(5, 6, 1, 5)
                                 .exact()),
                 Arguments.of(
-                        "a deleted point returns",
+                        "deleted point reappears",
                         history()
                                 .write(0, 1, 1, 5)
                                 .delete(2, 3, 6, 1)
@@ -240,7 +240,7 @@ class LabelledHistoriesTest {
                                 .read(4, 5, 1, 7)
                                 .exact()),
                 Arguments.of(
-                        "a write of unknown outcome is applied twice",
+                        "pending write is applied twice",
                         history()
                                 .openWrite(0, 1)
                                 .read(1, 2, 1, 5)
@@ -248,7 +248,7 @@ class LabelledHistoriesTest {
                                 .read(5, 6, 1, 7)
                                 .exact()),
                 Arguments.of(
-                        "a delete of unknown outcome is applied twice",
+                        "pending delete is applied twice",
                         history()
                                 .write(0, 1, 1, 5)
                                 .openDelete(2)
@@ -257,19 +257,19 @@ class LabelledHistoriesTest {
                                 .readNothing(7, 8)
                                 .exact()),
                 Arguments.of(
-                        "a delete says that it removed nothing",
+                        "delete of an existing point reports no change",
                         history().write(0, 1, 1, 5).delete(2, 3, 6, 0).exact()),
                 Arguments.of(
-                        "a delete says that it removed what was not there",
+                        "delete of an absent point reports a change",
                         history().delete(0, 1, 5, 1).exact()),
                 Arguments.of(
-                        "versions against the order of time",
+                        "versions contradict real-time order",
                         history().write(0, 1, 1, 6).write(2, 3, 2, 5).exact()),
                 Arguments.of(
-                        "two writes have one version",
+                        "two writes have the same version",
                         history().write(0, 9, 1, 5).write(0, 9, 2, 5).exact()),
                 Arguments.of(
-                        "a read sees the future",
+                        "read observes a future write",
                         history().read(0, 1, 1, 5).write(2, 3, 1, 5).exact()));
     }
 
@@ -291,41 +291,41 @@ class LabelledHistoriesTest {
                         "a search misses a write below its position, which is a lower bound",
                         history().write(0, 1, 1, 5).searchNothing(2, 3, 0, 6).atLeast()),
                 Arguments.of(
-                        "a search shows a version that was overwritten below its position",
+                        "search returns a version that was overwritten before its position",
                         history()
                                 .write(0, 1, 1, 5)
                                 .write(2, 3, 2, 6)
                                 .search(4, 5, 0, 6, 5)
                                 .atLeast()),
                 Arguments.of(
-                        "a search shows more than its exact position",
+                        "search observes a write beyond its exact position",
                         history()
                                 .write(0, 1, 1, 5)
                                 .write(2, 3, 2, 8)
                                 .search(4, 5, 0, 7, 8)
                                 .exact()),
                 Arguments.of(
-                        "a search shows a point that was deleted below its position",
+                        "search returns a point that was deleted before its position",
                         history()
                                 .write(0, 1, 1, 5)
                                 .delete(2, 3, 6, 1)
                                 .search(4, 5, 0, 7, 5)
                                 .exact()),
                 Arguments.of(
-                        "a search answers from below the position that it was asked for",
+                        "search position is below the requested minimum",
                         history().write(0, 1, 1, 5).searchNothing(2, 3, 5, 4).exact()),
                 Arguments.of(
-                        "a search shows a write that was called after its answer",
+                        "search observes a write that was called after its response",
                         history().search(0, 1, 0, 5, 5).write(2, 3, 1, 5).exact()),
                 Arguments.of(
-                        "a write gets an index below a position that was seen before its call",
+                        "write index is below a previously observed position",
                         history()
                                 .write(0, 1, 1, 5)
                                 .read(2, 3, 1, 5, 9)
                                 .write(4, 5, 2, 8)
                                 .exact()),
                 Arguments.of(
-                        "one of two points is wrong",
+                        "one of two points is not linearizable",
                         history()
                                 .point(1)
                                 .write(0, 1, 1, 5)
@@ -368,11 +368,11 @@ class LabelledHistoriesTest {
                 .exact();
         CheckReport report = new LinearizabilityChecker().check(history);
         assertThat(report.violations().getFirst().explanation()).isEqualTo("""
-                point 0:1 is not linearizable: no order of these operations explains the answer to operation 5
+                point 0:1 is not linearizable: no order of these operations explains the response to operation 5
                     operation 2, client 2 [4..5] upsert 2 if any -> written 6 changed 1
                     operation 4, client 4 [8..9] upsert 3 if any -> written 7 changed 1
                   > operation 5, client 5 [10..11] read -> found 6 value 2 position -
-                  longest order: 2, 4; the point is then value 3 of version 7""");
+                  longest order: 2, 4; resulting state: value 3 at version 7""");
         assertThat(report.toString()).startsWith("NOT_LINEARIZABLE: 8 operations on 1 points, ");
     }
 

@@ -6,7 +6,7 @@ import static io.grape.simulation.linearizability.history.Outcome.NOT_SAID;
 import io.grape.simulation.linearizability.history.History;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 
-/** Writes down a history of one point, one line an operation: from, to, and what was said. */
+/** Builds test histories. Each method adds one operation, given its call time, response time, arguments and result. */
 final class PointHistory {
     private final HistoryRecorder recorder = new HistoryRecorder(16);
     private long key = 1;

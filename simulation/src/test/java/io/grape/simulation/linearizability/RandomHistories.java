@@ -11,14 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A real linearizable register under interleaved clients, whose answers are partly lost; and small lies about it. */
+/**
+ * Generates histories of a correct linearizable register with concurrent clients and lost responses, and applies
+ * small mutations to them.
+ */
 final class RandomHistories {
     private final RandomGenerator random;
     private final HistoryRecorder recorder = new HistoryRecorder(64);
     private final List<Busy> busy = new ArrayList<>();
     private final int values;
 
-    /** The register's state from each index on. */
+    /** Every state of the register, as (log index, version, value). */
     private final List<long[]> past = new ArrayList<>();
 
     private long index;
@@ -26,7 +29,7 @@ final class RandomHistories {
     private long value;
     private long now;
 
-    /** A call under way: when its effect has been decided, {@code answer} records what the client is told. */
+    /** An in-flight call. Once it has taken effect, running {@code response} records its result in the history. */
     private static final class Busy {
         private final int id;
         private final Call call;
@@ -39,7 +42,9 @@ final class RandomHistories {
     }
 
     /**
-     * @param values different values that are written; few of them make histories that are harder to tell apart
+     * Creates a generator.
+     *
+     * @param values number of distinct values to write; fewer values make histories more ambiguous
      */
     RandomHistories(RandomGenerator random, int values) {
         this.random = random;
@@ -90,7 +95,7 @@ final class RandomHistories {
             }
             busy.remove(operation);
         } else if (random.nextInt(12) == 0) {
-            // The request is lost before it has an effect; the client may or may not know.
+            // The request is lost before it takes effect. The client sees either a failure or no response.
             if (random.nextBoolean()) {
                 recorder.failed(operation.id, now);
             }
@@ -145,7 +150,7 @@ final class RandomHistories {
         return () -> recorder.written(id, silent ? NOT_SAID : applied, silent ? NOT_SAID : changed, now);
     }
 
-    /** Changes one thing about one operation. */
+    /** Removes one random operation, or changes its timing or outcome. */
     static History mutate(History history, RandomGenerator random) {
         List<Operation> operations = new ArrayList<>(history.operations());
         int at = random.nextInt(operations.size());
@@ -199,7 +204,7 @@ final class RandomHistories {
         };
     }
 
-    /** Moves a number, never to one that means something else. */
+    /** Adds {@code delta} to a number without changing or producing a sentinel value. */
     private static long moved(long number, long delta) {
         return number == NOT_SAID || number == Call.ABSENT_VERSION ? number : Math.max(1, number + delta);
     }

@@ -14,7 +14,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 class PendingOperationTest {
-    /** A read without an answer says nothing, so a point that is left out would pass every check. */
+    /** Reads without a response are not checked, so an omitted point would otherwise go undetected. */
     @Test
     void anAnswerWithFewerPointsThanWereAskedForIsFoundOut() {
         PendingOperation operation = read(new long[] {1, 2});
@@ -27,7 +27,7 @@ class PendingOperationTest {
         answer.putVectors(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + answer.encodedLength();
         assertThatThrownBy(() -> operation.onReply(GetReplyDecoder.TEMPLATE_ID, reply, 0, length))
-                .hasMessageContaining("asked for 2 points and was given 1");
+                .hasMessageContaining("requested 2 points but received 1");
     }
 
     private static PendingOperation read(long[] keys) {

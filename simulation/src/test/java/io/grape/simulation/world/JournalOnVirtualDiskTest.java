@@ -13,7 +13,10 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The journal on a disk that fails as real ones do: a page cache that lies after a failed force, and no room. */
+/**
+ * Tests the journal against realistic disk failures: unpersisted pages that appear clean after a failed sync, and a
+ * full disk.
+ */
 class JournalOnVirtualDiskTest {
     private static final JournalConfig CONFIG =
             JournalConfig.defaults(Path.of("journal"), 0, 0).withSizes(4 << 10, 2 << 10, 1 << 10);

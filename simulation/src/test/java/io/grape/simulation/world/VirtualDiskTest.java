@@ -32,13 +32,13 @@ class VirtualDiskTest {
             for (int sector = 0; sector < SECTORS; sector++) {
                 byte first = after.get(sector * VirtualDisk.SECTOR_BYTES);
                 byte last = after.get((sector + 1) * VirtualDisk.SECTOR_BYTES - 1);
-                assertThat(first).as("a sector is written whole or not at all").isEqualTo(last);
+                assertThat(first).as("sector writes are atomic").isEqualTo(last);
                 assertThat(first).isIn((byte) 1, (byte) 2);
                 survivors |= (first == 2 ? 1 : 0) << sector;
             }
             kinds.set(survivors);
         }
-        assertThat(kinds.cardinality()).as("many combinations").isGreaterThan(30);
+        assertThat(kinds.cardinality()).as("distinct survival patterns").isGreaterThan(30);
     }
 
     @Test
@@ -59,7 +59,7 @@ class VirtualDiskTest {
             assertThatThrownBy(file::force).isInstanceOf(IOException.class);
             file.force();
             assertThat(file.map(false, LENGTH).get(0))
-                    .as("memory still shows it")
+                    .as("page cache still contains the write")
                     .isEqualTo((byte) 5);
             each.cutPower();
             lost += each.open(FILE, false).map(false, LENGTH).get(0) == 5 ? 0 : 1;
@@ -103,7 +103,7 @@ class VirtualDiskTest {
         JournalFile later = made(disk, DIRECTORY.resolve("b.journal"));
         later.write(filled(1, 7), 0);
         assertThat(disk.flipBit(".journal", content -> content.get(0)))
-                .as("a power cut may take away what proves the damage")
+                .as("no bit is flipped while the following file is unsynced")
                 .isFalse();
         later.force();
         ByteBuffer before = file.map(false, LENGTH);

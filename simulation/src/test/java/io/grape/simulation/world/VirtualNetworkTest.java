@@ -94,11 +94,11 @@ class VirtualNetworkTest {
         local.jump(5 * MS);
         clock.advance(10 * MS);
         assertThat(local.nanoTime()).isEqualTo(1_000 + 7 * MS + MS / 10 + 9 * MS);
-        org.assertj.core.api.Assertions.assertThatThrownBy(() -> local.jump(-1)).hasMessageContaining("go back");
+        org.assertj.core.api.Assertions.assertThatThrownBy(() -> local.jump(-1)).hasMessageContaining("must not be negative");
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> clock.advance(-1))
-                .hasMessageContaining("go back");
+                .hasMessageContaining("must not be negative");
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> local.drift(-1_000_000))
-                .hasMessageContaining("run forward");
+                .hasMessageContaining("drift must be greater than");
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> new LinkQuality(0, 0, 0, 5, 4))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -11,21 +11,21 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What the nodes of a cluster know and nobody else does, and the proofs that are made of it.
+ * Computes and verifies authentication proofs, which are HMACs (RFC 2104) keyed with the cluster's shared secret.
  *
  * <pre>
  * mac = HMAC-SHA-256(secret, "grape-peer-1" source destination stream session nonceHigh nonceLow)
- *       integers of 32 bits, the nonce of twice 64, big-endian
+ *       ids are 32 bits, nonce halves are 64 bits, all big-endian
  * </pre>
  *
- * <p>A proof names its direction, its stream and its Aeron session, so that it is worth nothing anywhere else, and holds a number that
- * its receiver drew for it, so that it is worth nothing a second time. RFC 2104. One thread.
+ * <p>A proof is bound to one direction, stream and Aeron session. It also covers a nonce chosen by the verifier,
+ * which prevents replay. Not thread-safe.
  */
 public final class ClusterSecret {
-    /** Fewer characters could be guessed. */
+    /** Minimum length of the secret in characters, to resist brute-force attacks. */
     public static final int LEAST_LENGTH = 32;
 
-    /** Bytes of a proof. */
+    /** Length of a proof in bytes. */
     public static final int MAC_LENGTH = 32;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -34,37 +34,36 @@ public final class ClusterSecret {
     private final Mac mac;
 
     /**
-     * @param text the secret, the same on every node
-     * @throws GrapeException INVALID_CONFIGURATION if it is too short
+     * @param text the secret, which must be identical on every node
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the secret is too short
      */
     public ClusterSecret(String text) {
         if (text.length() < LEAST_LENGTH) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "security.cluster-secret-file: the secret has " + text.length() + " characters; at least "
-                            + LEAST_LENGTH + " are needed: openssl rand -base64 48");
+                    "security.cluster-secret-file: the secret has " + text.length() + " characters, but at least " + LEAST_LENGTH + " are required. Generate one with: openssl rand -base64 48");
         }
         try {
             mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), ALGORITHM));
         } catch (NoSuchAlgorithmException | InvalidKeyException absent) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, absent);
+            throw new IllegalStateException("cannot initialize " + ALGORITHM, absent);
         }
     }
 
     /**
-     * What a proof is about.
+     * The fields covered by a proof.
      *
-     * @param source      node that proves itself
-     * @param destination node that wanted the proof
-     * @param streamId    stream of the source to the destination
-     * @param sessionId   Aeron session of that stream
-     * @param nonceHigh   upper half of what the destination drew
-     * @param nonceLow    lower half of it
+     * @param source id of the node being authenticated
+     * @param destination id of the node that issued the challenge
+     * @param streamId id of the stream from source to destination
+     * @param sessionId Aeron session id of that stream
+     * @param nonceHigh high 64 bits of the challenge nonce
+     * @param nonceLow low 64 bits of the challenge nonce
      */
     public record Claim(int source, int destination, int streamId, int sessionId, long nonceHigh, long nonceLow) {}
 
-    /** Returns the proof of a claim, {@value #MAC_LENGTH} bytes. */
+    /** Returns the {@value #MAC_LENGTH}-byte proof for a claim. */
     public byte[] prove(Claim claim) {
         mac.update(CONTEXT);
         return mac.doFinal(ByteBuffer.allocate(4 * Integer.BYTES + 2 * Long.BYTES)
@@ -77,7 +76,7 @@ public final class ClusterSecret {
                 .array());
     }
 
-    /** Returns whether a proof is that of the claim; takes the same time whatever the proof is. */
+    /** Returns whether the proof is valid for the claim, using a constant-time comparison. */
     public boolean verify(Claim claim, byte[] proof) {
         return MessageDigest.isEqual(prove(claim), proof);
     }

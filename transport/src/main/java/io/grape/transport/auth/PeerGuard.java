@@ -23,25 +23,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets through what comes on an Aeron session whose sender has shown that it knows the cluster's secret.
+ * Authenticates inbound Aeron sessions by challenge-response with the cluster secret, and drops messages from
+ * unauthenticated sessions.
  *
  * <pre>
- * S, on each of its streams to R, four times a second:  PeerHello(S, R, stream)
- * R, to S's address as R knows it:                      PeerChallenge(R, S, stream, session, nonce)
- * S, on that stream:                                    PeerProof(S, R, stream, session, nonce, mac)
- * R:                                                    believes the session for 30 s, and asks again after 10
+ * sender S, on each stream to R, every 250 ms:  PeerHello(S, R, stream)
+ * receiver R, to the registered address of S:   PeerChallenge(R, S, stream, session, nonce)
+ * S, on the challenged stream:                  PeerProof(S, R, stream, session, nonce, mac)
+ * R trusts the session for 30 s and challenges it again after 10 s.
  * </pre>
  *
- * <p>What strangers can make it do: each session holds one number at most, there are {@value #MOST_SESSIONS} sessions at most, challenges and
- * proofs go only to nodes that were told by configuration or by group 0, and so many a second; everything else is counted and dropped. It
- * guards against whoever can send to a node, not against whoever can read or change its packets: Aeron's are not signed. Polling thread;
- * counters from any.
+ * <p>The resources an attacker can consume are bounded. At most {@value #MOST_SESSIONS} sessions are tracked, each
+ * with one nonce. Challenges and proofs are rate limited, and are sent only to nodes listed in the configuration or
+ * the metadata group.
+ *
+ * <p>Aeron packets are not signed, so there is no protection against an attacker who can read or modify traffic.
+ *
+ * <p>Confined to the polling thread, except that the counters may be read from any thread.
  */
 public final class PeerGuard {
-    /** Sessions that are remembered; a cluster has two for each peer. */
+    /** Maximum number of tracked sessions. Each peer needs two. */
     public static final int MOST_SESSIONS = 256;
 
-    /** There is no such stream yet. */
+    /** Session id that indicates the publication does not exist yet. */
     public static final int NO_SESSION = Integer.MIN_VALUE;
 
     static final long HELLO_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -76,22 +80,22 @@ public final class PeerGuard {
     private volatile long droppedFrames;
     private volatile long refusedProofs;
 
-    /** The streams to other nodes. */
+    /** Provides access to the outbound streams to peers. */
     public interface Links {
-        /** Returns whether the node is one that is sent to. */
+        /** Returns whether the node is a registered peer. */
         boolean isKnown(int node);
 
-        /** Returns the nodes that are sent to. */
+        /** Returns the node ids of all registered peers. */
         int[] nodes();
 
-        /** Returns the Aeron session of a stream to a node, or {@link #NO_SESSION} while there is none. */
+        /** Returns the session id of the publication to a peer, or {@link #NO_SESSION} if there is none. */
         int sessionId(int node, int streamId);
 
-        /** Offers a message; whether it was taken does not matter, for it comes again. */
+        /** Sends a handshake message. Failures can be ignored because the handshake is retried. */
         void send(int node, int streamId, DirectBuffer message, int length);
     }
 
-    /** So many a second, and no more. */
+    /** Rate limiter with a fixed one-second window. */
     private static final class Allowance {
         private int left = MOST_A_SECOND;
         private long refillNs;
@@ -113,7 +117,7 @@ public final class PeerGuard {
         }
     }
 
-    /** What is known of an Aeron session that comes in. */
+    /** Authentication state of an inbound Aeron session. */
     private static final class Session {
         private boolean isBelieved;
         private long believedUntilNs;
@@ -126,10 +130,10 @@ public final class PeerGuard {
     }
 
     /**
-     * @param nodeId  this node
-     * @param clock   monotonic
-     * @param random  draws what challenges hold; not to be foreseen
-     * @param streams that are guarded, the Raft stream first
+     * @param nodeId local node id
+     * @param clock monotonic clock
+     * @param random cryptographically secure source of nonces
+     * @param streams ids of the streams to authenticate, starting with the Raft stream
      */
     public PeerGuard(
             int nodeId, ClusterSecret secret, Links links, NanoClock clock, RandomGenerator random, int... streams) {
@@ -146,9 +150,9 @@ public final class PeerGuard {
     }
 
     /**
-     * Looks at a message of a peer.
+     * Filters an inbound message, consuming it if it is part of the handshake.
      *
-     * @return whether to hand it on; what is the guard's own is not
+     * @return true if it is an application message from an authenticated session
      */
     @HotPath
     public boolean admits(int streamId, int sessionId, DirectBuffer message, int offset, int length) {
@@ -172,7 +176,7 @@ public final class PeerGuard {
         return (long) streamId << Integer.SIZE | (sessionId & 0xFFFF_FFFFL);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void drop() {
         droppedFrames++;
     }
@@ -207,11 +211,11 @@ public final class PeerGuard {
             sessions.put(key(streamId, sessionId), session);
         }
         boolean isOpen = session.isChallenged && nowNs - session.challengedNs < CHALLENGE_TIMEOUT_NS;
-        // Who has proved itself asks every few seconds, and does not stand in line with strangers.
+        // Authenticated sessions bypass the rate limiter so that an attacker cannot starve their renewal.
         if (isOpen || nowNs - session.askNs < 0 || !(session.isBelieved || challenges.take(nowNs))) {
             return;
         }
-        // A challenge without an answer is repeated as it was: its proof may be seconds away, behind a snapshot.
+        // Reuse the nonce of a pending challenge: its proof may be queued behind a snapshot for seconds.
         if (!session.isChallenged || session.claimedNode != source) {
             session.nonceHigh = random.nextLong();
             session.nonceLow = random.nextLong();
@@ -282,10 +286,10 @@ public final class PeerGuard {
                 || !session.isChallenged
                 || given.nonceHigh() != session.nonceHigh
                 || given.nonceLow() != session.nonceLow) {
-            refuse(given.sourceNodeId(), "it is late, or was not asked for");
+            refuse(given.sourceNodeId(), "stale or unsolicited proof");
             return;
         }
-        // Whatever it is, the number is used up: a guess costs a challenge, and those are so many a second.
+        // Consume the nonce even if the proof is invalid, so that each guess costs a rate-limited challenge.
         session.isChallenged = false;
         byte[] mac = new byte[ClusterSecret.MAC_LENGTH];
         int macLength = given.macLength();
@@ -297,30 +301,30 @@ public final class PeerGuard {
                 && given.sourceNodeId() == session.claimedNode
                 && secret.verify(claim, mac);
         if (!isGood) {
-            refuse(given.sourceNodeId(), "it does not hold");
+            refuse(given.sourceNodeId(), "invalid proof");
             return;
         }
         if (!session.isBelieved) {
-            LOG.info("peer authenticated nodeId={} streamId={} sessionId={}", session.claimedNode, streamId, sessionId);
+            LOG.info("Peer authenticated: nodeId={} streamId={} sessionId={}", session.claimedNode, streamId, sessionId);
         }
         session.isBelieved = true;
         session.believedUntilNs = nowNs + BELIEVED_NS;
         session.askNs = nowNs + ASKED_AGAIN_NS;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void refuse(int source, String why) {
         if (refusedProofs++ % 1000 == 0) {
-            LOG.warn("proof refused nodeId={}: {}; one line for each thousand", source, why);
+            LOG.warn("Peer authentication failed: nodeId={} reason={} (logged once per 1000 failures)", source, why);
         }
     }
 
-    /** A sender's stream is gone. */
+    /** Discards the state of a session whose image has become unavailable. */
     public void forget(int streamId, int sessionId) {
         sessions.remove(key(streamId, sessionId));
     }
 
-    /** Asks to be challenged, on each stream that there is. */
+    /** Updates the cached time and periodically sends a hello on each open stream. Returns the work count. */
     @HotPath
     public int doWork() {
         nowNs = clock.nanoTime();
@@ -334,8 +338,8 @@ public final class PeerGuard {
     private int sayHello() {
         for (int node : links.nodes()) {
             for (int streamId : streams) {
-                // The Raft stream is always wanted; another one takes memory and is opened by who has something to
-                // send.
+                // Sending would open the publication and allocate term buffers, so skip unopened streams other than
+                // Raft.
                 if (streamId == streams[0] || links.sessionId(node, streamId) != NO_SESSION) {
                     helloOut.wrapAndApplyHeader(out, 0, headerOut)
                             .sourceNodeId(nodeId)
@@ -348,17 +352,17 @@ public final class PeerGuard {
         return 1;
     }
 
-    /** Returns messages that were dropped because their sender had shown nothing. Any thread. */
+    /** Returns the number of messages dropped as unauthenticated or invalid. Thread-safe. */
     public long droppedFrames() {
         return droppedFrames;
     }
 
-    /** Returns proofs that were refused. Any thread. */
+    /** Returns the number of rejected proofs. Thread-safe. */
     public long refusedProofs() {
         return refusedProofs;
     }
 
-    /** Returns how many sessions are remembered. */
+    /** Returns the number of tracked sessions. */
     int sessionCount() {
         return sessions.size();
     }

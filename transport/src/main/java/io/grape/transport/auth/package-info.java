@@ -1,7 +1,8 @@
 /**
- * Nodes that show each other that they know the cluster's secret, before anything that they send is believed.
+ * Shared-secret authentication between nodes. A peer's messages are dropped until it completes a challenge-response
+ * handshake.
  *
- * <p>Called by the transport on its polling thread. Knows nothing of Raft, nor of who is a member.
+ * <p>Called by the transport on its polling thread. Independent of Raft and group membership.
  */
 @NullMarked
 package io.grape.transport.auth;

@@ -17,29 +17,31 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts, for each socket that an embedded driver sends from, how often the other host has answered that nobody listens (ICMP port
- * unreachable: RFC 792, RFC 1122 section 4.1.3.1). Aeron connects these sockets, so it is told, and drops the news.
+ * Counts ICMP port unreachable errors (RFC 792; RFC 1122, section 4.1.3.1) for each send channel endpoint of an
+ * embedded driver. Aeron receives these errors on its connected sockets but ignores them.
  *
- * <p>It is the soonest sign that a process has ended, and no more than a sign: it can be lost, filtered or forged. The driver's sender
- * counts; any thread reads.
+ * <p>Such an error is the earliest indication that a remote process has exited. It is only a hint, because ICMP
+ * messages can be lost, filtered or forged.
+ *
+ * <p>Counts are updated by the driver's sender and may be read from any thread.
  */
 final class ClosedPorts {
-    /** Of a socket that is not ours to look at. */
+    /** Counter for sockets that are not tracked. */
     static final LongSupplier NEVER = () -> 0;
 
     private final Map<Integer, LongSupplier> byChannelStatusId = new ConcurrentHashMap<>();
 
-    /** Lets a driver that is about to start send from sockets that count. */
+    /** Configures a driver to use counting endpoints. Must be called before the driver is launched. */
     void watch(MediaDriver.Context context) {
         context.sendChannelEndpointSupplier((channel, status, same) -> new Endpoint(this, channel, status, same));
     }
 
-    /** Returns the count of the socket that a publication with this channel status sends from. */
+    /** Returns the error counter of the endpoint with the given channel status id. */
     LongSupplier refusals(int channelStatusId) {
         return byChannelStatusId.getOrDefault(channelStatusId, NEVER);
     }
 
-    /** A socket of publications; what is read there are the receivers' status messages, and these errors. */
+    /** Send channel endpoint that counts port unreachable errors while polling for status messages. */
     static class Endpoint extends SendChannelEndpoint {
         private final ClosedPorts ports;
         private final int channelStatusId;
@@ -69,13 +71,16 @@ final class ClosedPorts {
                 refusals.incrementAndGet();
                 return null;
             } catch (IOException failed) {
-                // Any other answer of the network to what was sent, such as "no route to host".
+                // Any other error caused by an earlier send, such as "no route to host".
                 onSendError(failed, connectAddress, errorHandler);
                 return null;
             }
         }
 
-        /** What the system has no way for counts as lost: Aeron would try it again in each turn, and have an exception each time. */
+        /**
+         * Treats unroutable datagrams as lost. Otherwise Aeron would retry, and get an exception, on every duty
+         * cycle.
+         */
         @Override
         @HotPath
         public int send(ByteBuffer buffer) {

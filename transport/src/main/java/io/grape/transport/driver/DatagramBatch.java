@@ -6,20 +6,23 @@ import java.util.function.ToIntFunction;
 import org.agrona.BufferUtil;
 
 /**
- * Gathers datagrams of one socket that follow each other and are equally long, as the fragments of a message are, so that they leave in one call.
- * The last may be shorter. Their bytes, lengths and order stay as they were.
+ * Batches consecutive equal-length datagrams, such as the fragments of a message, into one socket write. The last
+ * datagram may be shorter. Contents, boundaries and order are preserved.
  *
- * <p>Nothing waits for a datagram that is still to be made: the batch leaves with the first turn of the driver that adds nothing. Thread: the
- * driver's.
+ * <p>There is no linger time: the batch is flushed after the first duty cycle that adds nothing to it. Confined to
+ * the driver thread.
  */
 final class DatagramBatch implements AutoCloseable {
-    /** Together they must be a valid datagram. */
+    /** A batch must not exceed the maximum UDP datagram length. */
     static final int MAX_BYTES = 63 * 1024;
 
-    /** {@code UDP_MAX_SEGMENTS} of the first kernels that had it. */
+    /** Value of {@code UDP_MAX_SEGMENTS} in the oldest kernels that support segmentation offload. */
     static final int MAX_DATAGRAMS = 64;
 
-    /** Batches that go one by one after one was refused; a path whose MTU is below ours refuses all. */
+    /**
+     * Number of batches sent without offload after a rejected write. All offloaded writes fail if the path MTU is too
+     * small.
+     */
     static final int BATCHES_AFTER_REFUSAL = 4_096;
 
     private final ToIntFunction<ByteBuffer> socket;
@@ -32,18 +35,18 @@ final class DatagramBatch implements AutoCloseable {
     private boolean hasGrown;
     private int batchesOneByOne;
 
-    /** Sends many datagrams in one call. */
+    /** Sends multiple datagrams in one write. */
     interface Segmenter {
-        /** Nothing was sent, for another reason than a full socket. */
+        /** Indicates that the write failed for a reason other than a full send buffer. */
         int REFUSED = -1;
 
-        /** Returns the bytes sent, which is all or 0, or {@link #REFUSED}. */
+        /** Writes all datagrams or none. Returns the bytes sent, 0 if the send buffer is full, or {@link #REFUSED}. */
         int write(ByteBuffer datagrams, int datagramLength);
     }
 
     /**
-     * @param socket    sends one datagram; returns its bytes, or 0 if it is to be tried again
-     * @param mtuLength of the streams that use the socket
+     * @param socket sends one datagram and returns its length, or 0 if it must be retried
+     * @param mtuLength MTU of the streams that use the socket
      */
     DatagramBatch(ToIntFunction<ByteBuffer> socket, Segmenter segmenter, int mtuLength) {
         this.socket = socket;
@@ -51,13 +54,16 @@ final class DatagramBatch implements AutoCloseable {
         this.mtuLength = mtuLength;
     }
 
-    /** Returns whether a datagram may be the first of several. If another like it were waiting and had fitted, Aeron would have made one of both. */
+    /**
+     * Returns whether a datagram is long enough to start a batch. If it fills at most half the MTU, Aeron would
+     * already have combined it with a pending one of the same length.
+     */
     @HotPath
     static boolean mayBegin(int length, int mtuLength) {
         return 2 * length > mtuLength && length <= mtuLength && 2 * mtuLength <= MAX_BYTES;
     }
 
-    /** Sends or keeps a datagram; returns its bytes, or 0 if the socket is full. */
+    /** Sends or buffers a datagram. Returns its length, or 0 if the send buffer is full. */
     @HotPath
     int send(ByteBuffer datagram) {
         int length = datagram.remaining();
@@ -83,7 +89,7 @@ final class DatagramBatch implements AutoCloseable {
                 && end + length <= Math.min(MAX_BYTES, MAX_DATAGRAMS * datagramLength);
     }
 
-    /** The driver has had a turn; returns whether it added something, which then waits for the next one. */
+    /** Flushes the batch unless this duty cycle added to it. Returns true if the flush was deferred. */
     @HotPath
     boolean endTurn() {
         if (hasGrown) {
@@ -94,7 +100,7 @@ final class DatagramBatch implements AutoCloseable {
         return false;
     }
 
-    /** Sends what was gathered; returns false if the socket is full, and some of it is left. */
+    /** Sends the buffered datagrams. Returns false if some remain because the send buffer is full. */
     @HotPath
     boolean flush() {
         if (end - begin > datagramLength) {
@@ -127,7 +133,7 @@ final class DatagramBatch implements AutoCloseable {
         return sent;
     }
 
-    /** Gives its memory back at once: clients come and go far more often than garbage is collected. */
+    /** Frees the direct buffer eagerly, because clients disconnect far more often than the garbage collector runs. */
     @Override
     public void close() {
         BufferUtil.free(gathered);

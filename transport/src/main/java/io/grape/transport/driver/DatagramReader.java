@@ -14,20 +14,21 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an IPv4 socket on Linux with {@code recvfrom(2)}, and makes the address of each sender once.
+ * Reads from an IPv4 socket on Linux with {@code recvfrom(2)}, caching source addresses to avoid allocation.
  *
- * <p>{@link DatagramChannel#receive} remembers one sender. A node hears its peers and clients in turns, so nearly each datagram would be
- * four objects of garbage.
+ * <p>{@link DatagramChannel#receive} caches only the last source address. With interleaved traffic from peers and
+ * clients, it allocates four objects for almost every datagram. The native address buffer has this layout:
  *
  * <pre>
- * offset  size  field     meaning; the first 16 bytes are a sockaddr_in of ip(7)
+ * offset  size  field     description (the first 16 bytes are a sockaddr_in; see ip(7))
  *      0     2  family    AF_INET
  *      2     2  port      big-endian
  *      4     4  host      big-endian
- *     16     4  length    of the above, which the system reads and writes
+ *     16     4  length    length of the sockaddr_in; read and updated by the kernel
  * </pre>
  *
- * <p>Any thread makes one. The thread that closes the socket reads: the number of a closed descriptor may be another file's.
+ * <p>A reader may be created on any thread. Reads must run on the thread that closes the socket, because a closed
+ * file descriptor can be reused.
  */
 final class DatagramReader {
     private static final int PORT_OFFSET = 2;
@@ -35,10 +36,13 @@ final class DatagramReader {
     private static final int ADDRESS_LENGTH = 16;
     private static final int MSG_DONTWAIT = 0x40;
 
-    /** To ask for {@code errno} makes garbage until it is compiled, so an error looks like an empty socket. One that lasts is found after so many. */
+    /**
+     * Number of consecutive empty reads between error checks. Capturing {@code errno} allocates until the call is
+     * JIT-compiled, so this reader does not distinguish errors from empty reads.
+     */
     static final int EMPTY_READS = 1_024;
 
-    /** Senders that are remembered, in sets: strangers may send from any number of addresses. */
+    /** The address cache is bounded because untrusted senders can use any number of addresses. */
     private static final int SETS = 256;
 
     private static final int SENDERS_A_SET = 4;
@@ -49,7 +53,7 @@ final class DatagramReader {
     private final Long2ObjectCache<InetSocketAddress> senders = new Long2ObjectCache<>(SETS, SENDERS_A_SET, evicted -> {});
     private long emptyReads;
 
-    /** Linked when the first reader is made. */
+    /** Holder that defers native linking until the first reader is created. */
     private static final class Functions {
         static final MethodHandle RECVFROM =
                 Libc.link("recvfrom", long.class, int.class, long.class, long.class, int.class, long.class, long.class);
@@ -59,7 +63,7 @@ final class DatagramReader {
         this.descriptor = descriptor;
     }
 
-    /** Returns whether this is a Linux of 64 bits, and the JVM has the flags of {@code bin/jvm-flags}. */
+    /** Returns whether the platform is 64-bit Linux and the JVM was started with the flags in {@code bin/jvm-flags}. */
     static boolean isAvailable() {
         Module ours = DatagramReader.class.getModule();
         return "Linux".equals(System.getProperty("os.name"))
@@ -68,27 +72,27 @@ final class DatagramReader {
     }
 
     /**
-     * Makes the reader of a channel that was opened for IPv4. The first one takes a tenth of a second.
+     * Creates a reader for an IPv4 channel. The first call takes about 100 ms for native linking.
      *
-     * @throws ReflectiveOperationException if this JDK does not tell the descriptors of its channels
+     * @throws ReflectiveOperationException if the JDK does not expose the channel's file descriptor
      */
     static DatagramReader of(DatagramChannel channel) throws ReflectiveOperationException {
-        // A read of no socket has the JVM link all that the first real one would wait for.
+        // Read from an invalid descriptor to link the downcall before the first real read.
         new DatagramReader(-1).receive(ByteBuffer.allocateDirect(1));
         return new DatagramReader(descriptorOf(channel));
     }
 
     static int descriptorOf(DatagramChannel channel) throws ReflectiveOperationException {
-        // By its name, because the compiler shows no such package when it builds for a release.
+        // Uses reflection because javac hides this package when compiling with --release.
         return (Integer)
                 Class.forName(CHANNELS + ".SelChImpl").getMethod("getFDVal").invoke(channel);
     }
 
     /**
-     * Reads a datagram if one waits; what does not fit is cut off.
+     * Reads a datagram without blocking, truncating it to the buffer's capacity.
      *
-     * @param buffer direct; afterwards its position is the length of the datagram
-     * @return who sent it, or null if there was none or the read failed
+     * @param buffer direct buffer; on return, its position is the number of bytes read
+     * @return the source address, or null if no datagram was available or the read failed
      */
     @HotPath
     @Nullable
@@ -104,7 +108,7 @@ final class DatagramReader {
         return known != null ? known : newSender();
     }
 
-    /** Returns whether it is time to let the channel read once, which throws if something is wrong. */
+    /** Returns whether the caller should read once through the channel, which throws on a persistent socket error. */
     @HotPath
     boolean isInDoubt() {
         return emptyReads > 0 && emptyReads % EMPTY_READS == 0;
@@ -117,7 +121,7 @@ final class DatagramReader {
             return (long)
                     Functions.RECVFROM.invokeExact(descriptor, address, capacity, MSG_DONTWAIT, from, from + ADDRESS_LENGTH);
         } catch (Throwable impossible) {
-            throw new IllegalStateException("recvfrom could not be called", impossible);
+            throw new IllegalStateException("failed to invoke recvfrom", impossible);
         }
     }
 
@@ -130,7 +134,7 @@ final class DatagramReader {
             senders.put(sender.getLong(0), address);
             return address;
         } catch (UnknownHostException impossible) {
-            throw new IllegalStateException("four bytes are no address", impossible);
+            throw new IllegalStateException("invalid IPv4 address length", impossible);
         }
     }
 }

@@ -11,16 +11,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.CloseHelper;
 
 /**
- * Ends the wait of a selector by a byte in a pipe.
+ * Wakes a selector by writing a byte to a pipe (the self-pipe trick).
  *
- * <p>{@link Selector#wakeup} wakes while it holds a lock, and the woken thread needs that lock first of all. If it has taken the waker's processor, it
- * waits until the waker has one again, behind whoever else is ready: a priority inversion (docs/adr/0111). The two ends of a pipe share no lock. Its
- * writers do, so each takes a pipe that no other is writing to.
+ * <p>{@link Selector#wakeup} signals while holding a lock that the woken thread needs immediately. If the woken
+ * thread preempts the caller, it blocks until the caller is rescheduled, which is a priority inversion. The two ends
+ * of a pipe share no lock. Writers to the same pipe do, so each writer claims an unused pipe.
  *
- * <p>Any thread rings, also an interrupted one; the thread that selects answers. At most one byte is on its way. Allocates nothing.
+ * <p>Any thread may signal, even if interrupted; only the selecting thread drains. At most one byte is pending at a
+ * time. Neither operation allocates.
  */
 final class Doorbell implements AutoCloseable {
-    /** One each for a node's threads that force, apply and search. */
+    /** One pipe each for the journal sync, apply and search threads. */
     private static final int WIRES = 3;
 
     private final Selector selector;
@@ -31,18 +32,18 @@ final class Doorbell implements AutoCloseable {
     private record Wire(Pipe pipe, ByteBuffer signal, AtomicBoolean isTaken) implements AutoCloseable {
         @Override
         public void close() {
-            // In this order nobody writes to a pipe without a reader.
+            // Close the sink first so that no thread writes to a pipe without a reader.
             CloseHelper.closeAll(pipe.sink(), pipe.source());
         }
     }
 
-    /** Registers its pipes with a selector. */
+    /** Opens the pipes and registers them with the selector. */
     Doorbell(Selector selector) throws IOException {
         this.selector = selector;
         try {
             for (int i = 0; i < WIRES; i++) {
                 wires[i] = new Wire(Pipe.open(), ByteBuffer.allocateDirect(1), new AtomicBoolean());
-                // An interrupt closes only channels that block.
+                // Non-blocking channels are not closed by an interrupt.
                 wires[i].pipe.sink().configureBlocking(false);
                 wires[i].pipe.source().configureBlocking(false).register(selector, SelectionKey.OP_READ);
             }
@@ -52,7 +53,7 @@ final class Doorbell implements AutoCloseable {
         }
     }
 
-    /** Ends the wait, or the next one if there is none. */
+    /** Wakes the current select operation, or the next one if none is in progress. */
     @HotPath
     void ring() throws IOException {
         if (isRinging.getAndSet(true)) {
@@ -64,7 +65,7 @@ final class Doorbell implements AutoCloseable {
                 return;
             }
         }
-        // Every pipe has a writer that lost its processor.
+        // Every pipe is held by a preempted writer, so fall back to Selector.wakeup().
         isRinging.getAndSet(false);
         selector.wakeup();
     }
@@ -74,13 +75,15 @@ final class Doorbell implements AutoCloseable {
         try {
             wire.pipe.sink().write(wire.signal.clear());
         } catch (ClosedChannelException ignored) {
-            // Nobody waits any more.
+            // Already closed, so there is no thread to wake.
         } finally {
             wire.isTaken.set(false);
         }
     }
 
-    /** Takes the byte of a pipe that the selector has found ready. The caller then sees all that was done before any ring so far. */
+    /**
+     * Consumes the signal from a readable pipe. Writes made before any earlier wakeup are then visible to the caller.
+     */
     @HotPath
     void answer(Pipe.SourceChannel ready) throws IOException {
         ready.read(heard.clear());

@@ -6,14 +6,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The media driver: one inside this process, or one that runs already.
+ * Settings for an embedded or external media driver.
  *
- * @param directory          where its files lie; null picks shared memory if there is room, else the temporary folder
- * @param external           connect to a driver that runs in {@code directory} instead of starting one
- * @param threads            which threads do an embedded driver's work
- * @param idleMode           how the driver's threads wait
- * @param socketBufferLength wished length of the sockets' buffers, bytes; the platform's limit bounds it
- * @param requiredSpaceBytes room that the term buffers will need; decides whether shared memory suffices
+ * @param directory Aeron directory; null selects shared memory if it has enough space, otherwise the temporary
+ *     directory
+ * @param external whether to connect to a driver running in {@code directory} instead of launching one
+ * @param threads threading mode of an embedded driver
+ * @param idleMode idle strategy of the driver's threads
+ * @param socketBufferLength requested socket buffer length in bytes, capped by the operating system's limit
+ * @param requiredSpaceBytes expected total size of the term buffers, used to decide whether they fit in shared memory
  */
 public record DriverConfig(
         @Nullable Path directory,
@@ -22,24 +23,24 @@ public record DriverConfig(
         IdleMode idleMode,
         int socketBufferLength,
         long requiredSpaceBytes) {
-    /** Room for a window of 1 MiB with the kernel's own overhead for each packet. */
+    /** Holds a 1 MiB receiver window plus the kernel's per-packet overhead. */
     public static final int DEFAULT_SOCKET_BUFFER_LENGTH = 2 * 1024 * 1024;
 
-    /** Room for a node of a three-node cluster with a few clients. */
+    /** Enough for one node of a three-node cluster with a few clients. */
     public static final long DEFAULT_REQUIRED_SPACE_BYTES = 128L * 1024 * 1024;
 
     private static final int MIN_SOCKET_BUFFER_LENGTH = 16 * 1024;
 
-    /** Refuses what cannot work, naming the key. */
+    /** Validates the settings. Error messages start with the name of the invalid setting. */
     public DriverConfig {
         if (external && directory == null) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "aeronDirectory: an external driver needs its directory");
+                    ErrorCode.INVALID_CONFIGURATION, "aeronDirectory: required when using an external driver");
         }
         if (socketBufferLength < MIN_SOCKET_BUFFER_LENGTH) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "socketBufferLength: at least " + MIN_SOCKET_BUFFER_LENGTH + " bytes, not " + socketBufferLength);
+                    "socketBufferLength: must be at least " + MIN_SOCKET_BUFFER_LENGTH + " bytes, but was " + socketBufferLength);
         }
         if (requiredSpaceBytes < 0) {
             throw new GrapeException(
@@ -48,7 +49,7 @@ public record DriverConfig(
         }
     }
 
-    /** Returns a driver inside this process with every default. */
+    /** Returns the default settings for an embedded driver. */
     public static DriverConfig embedded() {
         return new DriverConfig(
                 null,
@@ -59,33 +60,28 @@ public record DriverConfig(
                 DEFAULT_REQUIRED_SPACE_BYTES);
     }
 
-    /**
-     * Returns a driver that runs already.
-     *
-     * @param directory where its files lie
-     * @return the configuration
-     */
+    /** Returns settings for connecting to an external driver running in {@code directory}. */
     public static DriverConfig external(Path directory) {
         return new DriverConfig(
                 directory, true, DriverThreads.SHARED, IdleMode.BACKOFF, DEFAULT_SOCKET_BUFFER_LENGTH, 0);
     }
 
-    /** Returns this with another directory. */
+    /** Returns a copy with the given Aeron directory. */
     public DriverConfig withDirectory(@Nullable Path value) {
         return new DriverConfig(value, external, threads, idleMode, socketBufferLength, requiredSpaceBytes);
     }
 
-    /** Returns this with another way to wait. */
+    /** Returns a copy with the given idle mode. */
     public DriverConfig withIdleMode(IdleMode value) {
         return new DriverConfig(directory, external, threads, value, socketBufferLength, requiredSpaceBytes);
     }
 
-    /** Returns this with other threads. */
+    /** Returns a copy with the given threading mode. */
     public DriverConfig withThreads(DriverThreads value) {
         return new DriverConfig(directory, external, value, idleMode, socketBufferLength, requiredSpaceBytes);
     }
 
-    /** Returns this with another need of room. */
+    /** Returns a copy with the given space requirement in bytes. */
     public DriverConfig withRequiredSpace(long value) {
         return new DriverConfig(directory, external, threads, idleMode, socketBufferLength, value);
     }

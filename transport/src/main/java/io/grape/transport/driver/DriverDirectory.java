@@ -24,18 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where an embedded driver's files go, and what was left there by processes that were killed.
+ * Selects the directory for an embedded media driver and removes stale directories left by killed processes.
  *
- * <p>Shared memory if it has the room, else the temporary folder with a warning. The name says what the driver is for,
- * whose it is, and in which process it runs:
+ * <p>Shared memory is used if it has enough space, otherwise the temporary directory. Names have these forms:
  *
  * <pre>
  * grape-node-(user)-(node id)-(endpoint)-(process id)
- * grape-client-(user)-(unique)-(process id)
+ * grape-client-(user)-(instance id)-(process id)
  * </pre>
  *
- * <p>A directory of a dead process whose driver's heart has stopped is left over. So is one of a node's own endpoint, at
- * once after a kill, because only one process of a machine can listen there.
+ * <p>A directory is stale if its process has exited and its driver heartbeat has expired. A directory for a starting
+ * node's own endpoint is stale immediately, because only one process can bind that endpoint.
  */
 final class DriverDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DriverDirectory.class);
@@ -47,13 +46,12 @@ final class DriverDirectory {
     private DriverDirectory() {}
 
     /**
-     * Picks the directory; makes nothing.
+     * Returns the directory to use, without creating it.
      *
-     * @param sharedMemory       usually /dev/shm
-     * @param temporary          where to go if that is absent or too small
-     * @param name               of the directory
-     * @param requiredSpaceBytes room that is needed
-     * @return the directory
+     * @param sharedMemory preferred parent, usually {@code /dev/shm}
+     * @param temporary fallback parent if shared memory is unavailable or too small
+     * @param name directory name
+     * @param requiredSpaceBytes free space required
      */
     static Path choose(Path sharedMemory, Path temporary, String name, long requiredSpaceBytes) {
         if (Files.isDirectory(sharedMemory) && Files.isWritable(sharedMemory)) {
@@ -62,9 +60,7 @@ final class DriverDirectory {
                 return sharedMemory.resolve(name);
             }
             LOG.warn(
-                    "{} has {} MiB free and the term buffers need {} MiB: using {} instead, which is slower. "
-                            + "Raise it (docker run --shm-size=1g, or mount -o remount,size=1g {}) "
-                            + "or name a directory in the configuration.",
+                    "{} has {} MiB free, but term buffers need {} MiB; falling back to {}, which is slower. " + "Enlarge it (docker run --shm-size=1g, or mount -o remount,size=1g {}) " + "or configure an Aeron directory.",
                     sharedMemory,
                     usable >> 20,
                     requiredSpaceBytes >> 20,
@@ -75,10 +71,10 @@ final class DriverDirectory {
     }
 
     /**
-     * Refuses a directory that the operator named and that must not be emptied: a driver starts by deleting what is there.
+     * Checks that a user-configured directory is safe to use, since the driver deletes its contents on startup.
      *
-     * @param directory as configured
-     * @throws GrapeException INVALID_CONFIGURATION if it holds other things, or another process's driver runs there
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if it contains unrelated files or belongs to a
+     *     running driver
      */
     static void checkNamed(Path directory) {
         String[] names = directory.toFile().list();
@@ -89,8 +85,7 @@ final class DriverDirectory {
         if (!cnc.exists()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "aeronDirectory: " + directory + " holds files that are no media driver's, and they would be "
-                            + "deleted; name a directory that is empty or not there.");
+                    "aeronDirectory: " + directory + " contains unrelated files that the media driver would delete; " + "specify an empty or nonexistent directory");
         }
         if (cnc.length() > CncFileDescriptor.META_DATA_LENGTH) {
             checkNotRunning(directory, cnc);
@@ -105,8 +100,7 @@ final class DriverDirectory {
             if (isHost(processId, Instant.ofEpochMilli(CncFileDescriptor.startTimestampMs(metaData)))) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
-                        "aeronDirectory: a media driver of process " + processId + " runs in " + directory
-                                + "; share it as an external driver, or name another directory.");
+                        "aeronDirectory: process " + processId + " is already running a media driver in " + directory + "; connect to it as an external driver or specify another directory");
             }
         } finally {
             BufferUtil.free(mapped);
@@ -114,9 +108,9 @@ final class DriverDirectory {
     }
 
     /**
-     * Returns whether a process still hosts the driver that it started at some time.
+     * Returns whether the process that launched a driver is still alive.
      *
-     * <p>A process that began later only has the number again, as every first process of a container has.
+     * <p>A process that started after the driver has merely reused the process id, which is common in containers.
      */
     static boolean isHost(long processId, Instant driverStart) {
         if (!isAlive(processId)) {
@@ -136,19 +130,11 @@ final class DriverDirectory {
         try {
             return Files.getFileStore(path).getUsableSpace();
         } catch (IOException unreadable) {
-            throw new UncheckedIOException("Cannot read the free space of " + path, unreadable);
+            throw new UncheckedIOException("cannot determine the free space in " + path, unreadable);
         }
     }
 
-    /**
-     * Returns the name of a node's directory.
-     *
-     * @param user     who runs it
-     * @param nodeId   node
-     * @param endpoint host:port that it listens on
-     * @param processId of this process
-     * @return a file name
-     */
+    /** Returns the directory name for a node's driver. */
     static String nodeName(String user, int nodeId, String endpoint, long processId) {
         return nodePrefix(user, nodeId, endpoint) + processId;
     }
@@ -158,12 +144,9 @@ final class DriverDirectory {
     }
 
     /**
-     * Returns the name of a client's directory.
+     * Returns the directory name for a client's driver.
      *
-     * @param user      who runs it
-     * @param unique    tells the clients of one process apart
-     * @param processId of this process
-     * @return a file name
+     * @param unique distinguishes clients in the same process
      */
     static String clientName(String user, long unique, long processId) {
         return CLIENT_PREFIX + fileName(user) + "-" + Long.toHexString(unique) + "-" + processId;
@@ -179,26 +162,17 @@ final class DriverDirectory {
         return name.toString();
     }
 
-    /**
-     * Removes what dead processes left.
-     *
-     * @param parent where the directories lie
-     * @param user   whose
-     * @return how many were removed
-     */
+    /** Removes the user's stale driver directories under {@code parent} and returns the number removed. */
     static int removeLeftOvers(Path parent, String user) {
         return remove(parent, CLIENT_PREFIX + fileName(user) + "-", DriverDirectory::isLeftOver)
                 + remove(parent, NODE_PREFIX + fileName(user) + "-", DriverDirectory::isLeftOver);
     }
 
     /**
-     * Removes what earlier processes of a node left, however short ago they died.
+     * Removes the directories of a node's earlier processes without waiting for their heartbeats to expire. The
+     * caller must have verified that {@code endpoint} is free.
      *
-     * @param parent   where the directories lie
-     * @param user     whose
-     * @param nodeId   node
-     * @param endpoint host:port that was found free
-     * @return how many were removed
+     * @return the number of directories removed
      */
     static int removeOwn(Path parent, String user, int nodeId, String endpoint) {
         return remove(parent, nodePrefix(user, nodeId, endpoint), directory -> true);
@@ -214,7 +188,7 @@ final class DriverDirectory {
                 }
             }
         } catch (IOException unreadable) {
-            LOG.warn("Cannot look for left-over directories in {}: {}", parent, unreadable.toString());
+            LOG.warn("Failed to scan for stale driver directories: parent={} error={}", parent, unreadable.toString());
         }
         return removed;
     }
@@ -223,28 +197,28 @@ final class DriverDirectory {
         return isLeftOver(directory, line -> LOG.trace("{}", line));
     }
 
-    /** @param steps hears what Aeron finds, as it looks */
+    /** @param steps receives diagnostic messages from Aeron's liveness check */
     static boolean isLeftOver(Path directory, Consumer<String> steps) {
         String name = directory.getFileName().toString();
         long processId;
         try {
             processId = Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
         } catch (NumberFormatException notOurs) {
-            LOG.debug("{} is not named as ours are", directory, notOurs);
+            LOG.debug("Skipping directory without a process id suffix: {}", directory, notOurs);
             return false;
         }
         if (isAlive(processId)) {
             return false;
         }
-        // Another container may share the folder but not the process ids: the driver's heartbeat decides.
+        // The directory may belong to a container in another PID namespace, so also check the driver heartbeat.
         File file = directory.toFile();
         try {
             return !CommonContext.isDriverActive(file, DRIVER_TIMEOUT_MS, steps);
         } catch (AeronException neverStarted) {
-            LOG.debug("{} was left by a driver that had not started", directory, neverStarted);
+            LOG.debug("Directory belongs to a driver that never finished starting: {}", directory, neverStarted);
             return true;
         } catch (IllegalStateException vanished) {
-            LOG.debug("{} is being removed by a process that starts beside this one", directory, vanished);
+            LOG.debug("Directory is being removed by another process: {}", directory, vanished);
             return false;
         }
     }

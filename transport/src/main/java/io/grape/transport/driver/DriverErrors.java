@@ -9,13 +9,13 @@ import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 
 /**
- * Logs what goes wrong in Aeron, and the same thing once in ten seconds. A route that is gone fails each datagram, on a thread that may be the one
- * of consensus. Any thread.
+ * Logs each distinct Aeron error at most once every ten seconds. Without throttling, a missing route would log an
+ * error for every datagram, possibly on the consensus thread. Thread-safe.
  */
 final class DriverErrors implements ErrorHandler {
     static final long QUIET_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Texts name addresses, of which strangers have any number. */
+    /** Bounds memory use, because error messages can contain addresses chosen by untrusted senders. */
     static final int MOST_TEXTS = 256;
 
     private final Logger log;
@@ -44,9 +44,9 @@ final class DriverErrors implements ErrorHandler {
             said.pollFirstEntry();
         }
         if (failure instanceof AeronException known && known.category() == AeronException.Category.WARN) {
-            log.warn("aeron: {} times={}", text, times);
+            log.warn("Aeron warning: {} count={}", text, times);
         } else {
-            log.error("aeron: {} times={}", text, times, failure);
+            log.error("Aeron error: {} count={}", text, times, failure);
         }
     }
 }

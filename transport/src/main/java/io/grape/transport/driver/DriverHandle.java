@@ -26,11 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running media driver, ours or another's, and this process's Aeron client of it.
+ * Owns an Aeron client and, unless the driver is external, the embedded media driver it connects to.
  *
- * <p>Any thread. An embedded driver lives and dies with the process, so its liveness time-outs are ten minutes: a process
- * that was suspended, or whose wall clock jumped, goes on instead of losing its driver. What a guest over shared memory leaves behind when
- * it is killed stays for as long.
+ * <p>An embedded driver shares the lifetime of the process, so its liveness timeouts are raised to ten minutes to
+ * survive process pauses and wall-clock jumps. As a result, the resources of a killed IPC client are also retained
+ * for that long.
+ *
+ * <p>Methods other than {@link #doWork} may be called from any thread.
  */
 public final class DriverHandle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DriverHandle.class);
@@ -39,10 +41,13 @@ public final class DriverHandle implements AutoCloseable {
     private static final List<Path> PARENTS = List.of(SHARED_MEMORY, TEMPORARY);
     private static final Path RMEM_MAX = Path.of("/proc/sys/net/core/rmem_max");
     private static final Path WMEM_MAX = Path.of("/proc/sys/net/core/wmem_max");
-    /** With work: after them it is given up that the driver of the poller comes to an end of it. */
+    /** Maximum number of duty cycles spent draining an invoker-mode driver on close. */
     private static final int LAST_TURNS = 1_000;
 
-    /** Of the driver in one of the poller's: each reads one datagram of a socket, and sends one of a stream. */
+    /**
+     * Maximum driver duty cycles per {@link #doWork} call. Each receives one datagram per socket and sends one per
+     * stream.
+     */
     private static final int MAX_TURNS = 128;
 
     private static final int MAX_BURST_BYTES = 256 * 1024;
@@ -64,7 +69,7 @@ public final class DriverHandle implements AutoCloseable {
     private final RingBuffer commands;
     private final ClosedPorts closedPorts;
 
-    /** How the threads of a driver wait. */
+    /** The idle strategies of the driver's threads. */
     private record Waits(WakeableIdle idle, @Nullable SocketWait sockets, ResolverWait resolver) {
         static Waits of(DriverConfig config, @Nullable SocketWait sockets) {
             WakeableIdle idle = new WakeableIdle(config.idleMode(), WakeableIdle.ALONE_NS, sockets);
@@ -86,12 +91,9 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     /**
-     * Starts or finds the driver for a node.
+     * Launches or connects to the media driver for a node. The caller must close the handle.
      *
-     * @param config   which driver
-     * @param nodeId   node
-     * @param endpoint host:port that the node listens on and that was found free
-     * @return a handle to close
+     * @param endpoint the node's {@code host:port}, which the caller has verified to be free
      */
     public static DriverHandle forNode(DriverConfig config, int nodeId, String endpoint) {
         String user = user();
@@ -107,11 +109,9 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     /**
-     * Starts or finds the driver for a client.
+     * Launches or connects to the media driver for a client. The caller must close the handle.
      *
-     * @param config which driver
-     * @param unique tells the clients of one process apart
-     * @return a handle to close
+     * @param unique distinguishes clients in the same process
      */
     public static DriverHandle forClient(DriverConfig config, long unique) {
         String user = user();
@@ -133,7 +133,7 @@ public final class DriverHandle implements AutoCloseable {
         for (Path parent : PARENTS) {
             int removed = Files.isDirectory(parent) ? DriverDirectory.removeLeftOvers(parent, user) : 0;
             if (removed > 0) {
-                LOG.info("removed {} driver directories that dead processes left in {}", removed, parent);
+                LOG.info("Removed stale driver directories: count={} parent={}", removed, parent);
             }
         }
     }
@@ -142,9 +142,9 @@ public final class DriverHandle implements AutoCloseable {
         if (config.external()) {
             Path directory = requireDirectory(config);
             if (!Files.isDirectory(directory)) {
-                throw noDriver(directory, "there is no such directory", null);
+                throw noDriver(directory, "directory does not exist", null);
             }
-            // Nobody here idles with it, so that to wake it does nothing.
+            // No thread uses these idle strategies with an external driver, so waking them is a no-op.
             return new DriverHandle(
                     null,
                     connect(directory, EXTERNAL_TIMEOUT_MS, null),
@@ -162,7 +162,7 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     private static DriverHandle embedded(DriverConfig config, Path directory) {
-        // Sender and receiver on threads of their own wait each in its own way.
+        // Dedicated sender and receiver threads use their own idle strategies instead of a selector.
         SocketWait sockets = config.threads() == DriverThreads.DEDICATED ? null : SocketWait.open();
         MediaDriver driver = null;
         try {
@@ -181,7 +181,7 @@ public final class DriverHandle implements AutoCloseable {
     private static Path requireDirectory(DriverConfig config) {
         Path directory = config.directory();
         if (directory == null) {
-            throw new IllegalStateException("an external driver without directory passed the check");
+            throw new IllegalStateException("external driver has no directory configured");
         }
         return directory;
     }
@@ -193,7 +193,7 @@ public final class DriverHandle implements AutoCloseable {
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
-                // To touch the 3,000 pages of a client's streams when it comes would hold up everybody else for 30 ms.
+                // Pre-touching a new client's 3,000 pages would stall all other streams for about 30 ms.
                 .termBufferSparseFile(true)
                 .threadingMode(threadingMode(config.threads()))
                 .sharedIdleStrategy(sockets == null ? waits.idle() : sockets.endingTurns(waits.idle()))
@@ -218,13 +218,14 @@ public final class DriverHandle implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "The media driver did not start in " + directory + ": " + failed.getMessage()
-                            + ". Check that the directory can be written and has room.",
+                    "failed to start the media driver in " + directory + ": " + failed.getMessage() + ". Check that the directory is writable and has free space.",
                     failed);
         }
     }
 
-    /** Gives a driver socket buffers of so many bytes, or of what the platform grants, and a window that fits them. */
+    /**
+     * Sets the socket buffer lengths, capped by the operating system's limits, and a receiver window that fits them.
+     */
     public static MediaDriver.Context withBuffers(MediaDriver.Context context, int wishedLength) {
         int receiveLength = socketBufferLength(RMEM_MAX, wishedLength);
         return context.socketRcvbufLength(receiveLength)
@@ -240,7 +241,9 @@ public final class DriverHandle implements AutoCloseable {
         };
     }
 
-    /** @param driver to be invoked by whoever waits for it, or null for one that has threads */
+    /**
+     * @param driver invoker that the client runs while awaiting a response, or null if the driver has its own threads
+     */
     private static Aeron connect(Path directory, long driverTimeoutMs, @Nullable AgentInvoker driver) {
         Aeron.Context context =
                 new Aeron.Context().aeronDirectoryName(directory.toString()).errorHandler(errorHandler());
@@ -259,8 +262,7 @@ public final class DriverHandle implements AutoCloseable {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,
-                "No media driver answers in " + directory + ": " + why
-                        + ". Start it, or leave the directory out to have one inside this process.",
+                "cannot connect to a media driver in " + directory + ": " + why + ". Start the driver, or omit the directory to use an embedded one.",
                 cause);
     }
 
@@ -269,18 +271,17 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     /**
-     * Returns the length of socket buffers that the platform grants.
+     * Returns the requested socket buffer length, capped by the kernel's limit if that can be read.
      *
-     * @param limitFile where the platform says its limit
-     * @param wished    wished length
-     * @return the smaller of both
+     * @param limitFile sysctl file containing the limit
+     * @param wished requested length in bytes
      */
     static int socketBufferLength(Path limitFile, int wished) {
         if (!Files.isReadable(limitFile)) {
             return wished;
         }
         try (InputStream in = Files.newInputStream(limitFile)) {
-            // One read: the kernel gives a setting's whole text to the first read and nothing to the next.
+            // Use a single read: a sysctl file returns its value only to the first read.
             byte[] text = new byte[MAX_SETTING_LENGTH];
             int length = Math.max(0, in.read(text));
             long limit = Long.parseLong(new String(text, 0, length, StandardCharsets.US_ASCII).trim());
@@ -288,8 +289,7 @@ public final class DriverHandle implements AutoCloseable {
                 return wished;
             }
             LOG.warn(
-                    "net.core.{} is {} bytes and {} are wished: bursts may be lost and sent again. "
-                            + "Raise it with: sysctl -w net.core.{}={}",
+                    "net.core.{} is {} bytes, below the requested {}; bursts may cause packet loss. " + "Raise it with: sysctl -w net.core.{}={}",
                     limitFile.getFileName(),
                     limit,
                     wished,
@@ -302,16 +302,17 @@ public final class DriverHandle implements AutoCloseable {
         }
     }
 
-    /** Returns the Aeron client; this handle closes it. */
+    /** Returns the Aeron client, which is owned by this handle. */
     public Aeron aeron() {
         return aeron;
     }
 
     /**
-     * Returns how the one thread that polls this process's streams is to wait: an embedded driver wakes it when something came,
-     * and it wakes the driver when it did something. If it does the driver's work itself, both wait in one, on the sockets.
+     * Returns the idle strategy for the single thread that polls this process's subscriptions. The poller and an
+     * embedded driver wake each other after doing work. In invoker mode they share one strategy, which blocks on the
+     * driver's sockets.
      *
-     * @param mode how it waits
+     * @param mode the poller's idle mode; ignored in invoker mode
      */
     public WakeableIdle pollerIdle(IdleMode mode) {
         if (invoker != null) {
@@ -323,34 +324,37 @@ public final class DriverHandle implements AutoCloseable {
         return poller;
     }
 
-    /** Returns how the driver's thread waits, for other threads that send; nobody idles with it if the driver is external. */
+    /**
+     * Returns the driver thread's idle strategy, so that publishers can wake it. Waking an external driver has no
+     * effect.
+     */
     public WakeableIdle idle() {
         return idle;
     }
 
     /**
-     * Returns what tells how often the host that a publication sends to has answered that nobody listens at that port. It stays 0 with an
-     * external driver, and over shared memory.
+     * Returns the counter of ICMP port unreachable errors for a publication's destination. It is always 0 for IPC and
+     * with an external driver.
      */
     public LongSupplier refusalsOf(Publication publication) {
         return closedPorts.refusals(publication.channelStatusId());
     }
 
-    /** Returns where the driver's files lie. */
+    /** Returns the Aeron directory. */
     public Path directory() {
         return directory;
     }
 
-    /** Returns whether the driver is inside this process. */
+    /** Returns whether the driver runs in this process. */
     public boolean isEmbedded() {
         return driver != null;
     }
 
     /**
-     * Does a turn of the driver's work and of the client's that belongs to it, if the poller is to do it. The polling thread; before
-     * it runs and after it has stopped, whoever opens and closes.
+     * Runs the client conductor and the driver in invoker mode; does nothing in other modes. While the polling thread
+     * is running, no other thread may call this method.
      *
-     * @return work done
+     * @return the work count
      */
     @HotPath
     public int doWork() {
@@ -360,14 +364,17 @@ public final class DriverHandle implements AutoCloseable {
         }
         int work = aeron.conductorAgentInvoker().invoke();
         work += sockets == null ? driverWork.invoke() : burst(driverWork, sockets);
-        // A client that has timed out closes itself in its turn, and unmaps the commands.
+        // After a timeout, the client conductor closes the client and unmaps the command buffer.
         if (!aeron.isClosed()) {
             resolver.onCommandsRead(commands.consumerPosition());
         }
         return work;
     }
 
-    /** A batch of entries is many datagrams on Ethernet: with few in each turn of the poller, each few would be written and forced. */
+    /**
+     * Invokes the driver repeatedly to drain a burst. A batch of log entries spans many datagrams, and receiving only
+     * a few per poll would cause many small journal writes and syncs.
+     */
     @HotPath
     private static int burst(AgentInvoker driver, SocketWait sockets) {
         long limit = sockets.receivedBytes() + MAX_BURST_BYTES;
@@ -383,7 +390,7 @@ public final class DriverHandle implements AutoCloseable {
         return work;
     }
 
-    /** Closes the client, and the driver if it is ours, once it has sent what it was given. Idempotent. */
+    /** Drains pending work in invoker mode, then closes the client and any embedded driver. Idempotent. */
     @Override
     public void close() {
         resolver.endRest();

@@ -5,29 +5,28 @@ import io.grape.codecs.sbe.ErrorCode;
 import java.util.Locale;
 
 /**
- * Which threads do the work of an embedded media driver, by the name that configuration uses.
+ * Threading mode of an embedded media driver.
  *
- * <p>Each message crosses the driver twice on its way between two processes. Where threads outnumber processors, a crossing to another thread costs a
- * wake and a turn of the scheduler, which is more than the work itself.
+ * <p>Every message between two processes passes through a driver twice. When threads outnumber processors, the wakeup
+ * and context switch needed to reach a driver thread cost more than the driver's work itself.
  */
 public enum DriverThreads {
-    /** The thread that polls the streams does it, between its own turns: what it does at length delays the network. */
+    /** The polling thread runs the driver (Aeron's {@code INVOKER} mode). A long duty cycle delays network I/O. */
     POLLER,
-    /** One thread of the driver's own. */
+    /** The conductor, sender and receiver share one thread. */
     SHARED,
-    /** Conductor, sender and receiver on a thread each: needs the cores. */
+    /** The conductor, sender and receiver each have their own thread. Requires spare cores. */
     DEDICATED;
 
-    /** Fewest processors on which the driver has a thread of its own unless told otherwise. */
     private static final int MIN_PROCESSORS_FOR_SHARED = 8;
 
     /**
-     * Returns the threads of a name.
+     * Parses a threading mode.
      *
-     * @param name       auto, poller, shared or dedicated, in any case
-     * @param processors of the machine; with fewer than eight, auto is poller, else shared
-     * @return the threads
-     * @throws GrapeException INVALID_CONFIGURATION naming the choices
+     * @param name {@code auto}, {@code poller}, {@code shared} or {@code dedicated}; case-insensitive
+     * @param processors number of processors; {@code auto} selects {@link #POLLER} below eight and {@link #SHARED}
+     *     otherwise
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the name is unknown
      */
     public static DriverThreads of(String name, int processors) {
         return switch (name.toLowerCase(Locale.ROOT)) {

@@ -11,19 +11,19 @@ import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * How an agent's thread waits when there is no work, by the name that configuration uses.
+ * Selects the idle strategy of an agent thread.
  *
- * <p>A park on Linux takes about 70 us more than is asked, so a longest park of 100 us bounds the wait near 170 us while
- * several idle processes share two cores.
+ * <p>Parking on Linux overshoots by about 70 us, so the maximum park period of 100 us limits the added latency to
+ * about 170 us.
  */
 public enum IdleMode {
-    /** Spins a little, yields a little, then parks up to 100 us: the default, right for few cores. */
+    /** Spins, then yields, then parks for up to 100 us. The default, suitable for machines with few cores. */
     BACKOFF,
-    /** Gives the core away and asks for it back: low latency while there are more threads than cores. */
+    /** Yields the CPU without parking. Gives low latency when threads outnumber cores. */
     YIELD,
-    /** Sleeps 1 ms: for what is in no hurry. */
+    /** Sleeps for 1 ms. Suitable for work that is not latency sensitive. */
     SLEEP,
-    /** Never gives the core away: only where each such thread has a core to itself. */
+    /** Spins continuously. Requires a dedicated core per thread. */
     BUSY_SPIN;
 
     private static final long MAX_SPINS = 10;
@@ -33,11 +33,10 @@ public enum IdleMode {
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * Returns the mode of a name.
+     * Parses an idle mode.
      *
-     * @param name backoff, yield, sleep or busy-spin, in any case
-     * @return the mode
-     * @throws GrapeException INVALID_CONFIGURATION naming the choices
+     * @param name {@code backoff}, {@code yield}, {@code sleep} or {@code busy-spin}; case-insensitive
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the name is unknown
      */
     public static IdleMode of(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
@@ -52,7 +51,7 @@ public enum IdleMode {
         };
     }
 
-    /** Returns a strategy for one thread; strategies hold state and are not shared. */
+    /** Creates an idle strategy. Strategies are stateful and must not be shared between threads. */
     public IdleStrategy newStrategy() {
         return switch (this) {
             case BACKOFF -> new BackoffIdleStrategy(MAX_SPINS, MAX_YIELDS, MIN_PARK_NS, MAX_PARK_NS);

@@ -5,38 +5,39 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectCache;
 
 /**
- * Decides which of a receiver's NAKs are sent: that of a new gap at once, and the longer a gap is open, the more seldom.
+ * Rate limits a receiver's NAKs. The first NAK for a gap is sent immediately; repeats back off as the gap ages.
  *
- * <p>A turn of Aeron's driver reads one datagram of a socket, and names every gap whose time has come. Where turns are as long as the time between
- * two NAKs, each datagram that is read costs one sent for each gap, sockets fill with what is stale, and what they drop makes the next gaps: receive
- * livelock (Mogul and Ramakrishnan, <i>Eliminating Receive Livelock in an Interrupt-Driven Kernel</i>, 1997, section 4.2; docs/adr/0110).
+ * <p>In each duty cycle, Aeron's driver reads one datagram per socket and sends a NAK for every gap whose timer has
+ * expired. If a duty cycle lasts as long as the NAK delay, every datagram read costs one NAK per gap. Socket buffers
+ * then fill with stale datagrams, and the resulting drops create more gaps. This is receive livelock (Mogul and
+ * Ramakrishnan, <i>Eliminating Receive Livelock in an Interrupt-Driven Kernel</i>, 1997, section 4.2).
  *
- * <p>Thread: the driver's receiver. Allocates once for a stream, at its first gap.
+ * <p>Confined to the driver's receiver thread. Allocates once per stream, on its first gap.
  */
 final class PacedNaks {
-    /** Half of what a sender waits at most, which sends nothing again without a NAK. */
+    /** Half the sender's maximum retransmit timeout, because the sender retransmits only in response to a NAK. */
     static final long LONGEST_PAUSE_NS = PacedRetransmits.LONGEST_WAIT_NS / 2;
 
-    /** A pause is this part of the gap's age. */
+    /** The delay between NAKs is the gap's age divided by this value. */
     private static final int AGE_PART = 4;
 
-    /** Streams that are remembered, in sets; the gap of one that was forgotten is a new one. */
+    /** Number of sets in the gap cache. The gap of an evicted stream is treated as new. */
     private static final int SETS = 256;
 
     private static final int STREAMS_A_SET = 4;
 
     private final Long2ObjectCache<Gap> gaps = new Long2ObjectCache<>(SETS, STREAMS_A_SET, evicted -> {});
 
-    /** The first gap of a stream. */
+    /** Backoff state for the earliest gap in a stream. */
     private static final class Gap {
-        /** Term id and offset; no offset is negative. */
+        /** Packed term id and term offset. The initial value matches no gap because offsets are non-negative. */
         private long begin = -1;
 
         private long openedNs;
         private long dueNs;
     }
 
-    /** Returns whether the gap that begins there is to be named now, which is then taken as done. */
+    /** Returns whether a NAK may be sent now for the gap at the given position, and if so records it as sent. */
     @HotPath
     boolean isDue(int sessionId, int streamId, int termId, int termOffset, long nowNs) {
         long stream = Hashing.compoundKey(sessionId, streamId);

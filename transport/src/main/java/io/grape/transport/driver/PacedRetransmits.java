@@ -7,40 +7,46 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Decides how much of a gap one publication sends again: a piece at a time, and the next when the receiver has got further.
+ * Paces a publication's retransmissions by sending a gap one chunk at a time as the receiver makes progress.
  *
- * <p>A receiver names its first gap over and over until it is filled. Left alone, Aeron sends all of it every 10 ms, up to 100 MB/s for a window of
- * 1 MiB. Where link or receiver take less, the copies fill the queue in front of them and make the next gaps, in all streams: congestion collapse
- * (RFC 896; docs/adr/0102). So here the receiver's progress is the clock (Jacobson, <i>Congestion Avoidance and Control</i>, 1988, section 1):
+ * <p>A receiver repeats the NAK for its earliest gap until the gap is filled. By default Aeron retransmits the entire
+ * gap every 10 ms, which is up to 100 MB/s for a 1 MiB window. On a slower link or receiver, the duplicates overflow
+ * queues and cause loss on every stream, leading to congestion collapse (RFC 896). This class makes retransmission
+ * self-clocking (Jacobson, <i>Congestion Avoidance and Control</i>, 1988, section 1):
  *
  * <table>
- * <caption>What a NAK is answered with</caption>
- * <tr><th>the gap begins</th><th>the last piece</th><th>answer</th></tr>
- * <tr><td>outside of the last piece</td><td>has arrived</td><td>a piece; twice as long, if the last was too short for its gap</td></tr>
- * <tr><td>further inside it than before</td><td>is arriving</td><td>nothing</td></tr>
- * <tr><td>inside it, unchanged for 10 ms</td><td>was lost in part</td><td>a piece half as long</td></tr>
- * <tr><td>with it, for 10, 20, 40 ... ms more</td><td>is lost, or in a queue</td><td>its first datagram</td></tr>
+ *   <caption>Response to a NAK</caption>
+ *   <tr><th>Start of the gap</th><th>State of the last chunk</th><th>Retransmission</th></tr>
+ *   <tr><td>outside the last chunk</td><td>received</td><td>a new chunk, doubled in size if the last did not cover its
+ *       gap</td></tr>
+ *   <tr><td>advanced within the chunk</td><td>in transit</td><td>none</td></tr>
+ *   <tr><td>within the chunk, unchanged for 10 ms</td><td>partly lost</td><td>a chunk of half the size</td></tr>
+ *   <tr><td>at the chunk's start after 10, 20, 40 ... ms</td><td>lost or queued</td><td>the first datagram
+ *       only</td></tr>
  * </table>
  *
- * <p>Aeron does not say here which term is meant: a gap at the same place of a later one is filled one wait later. What is sent for the first time is
- * bounded by the receiver's window, as ever. Thread: the driver's sender. Allocates nothing.
+ * <p>Aeron does not pass the term id, so a gap at the same offset in a later term is delayed by one timeout. New data
+ * is still limited only by the receiver window. Confined to the driver's sender thread. Does not allocate.
  */
 final class PacedRetransmits extends UnicastFlowControl {
     static final long FIRST_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Well below an election timeout, since heartbeats stand behind the gap. */
+    /** Must be well below the election timeout, because a gap blocks Raft heartbeats. */
     static final long LONGEST_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(80);
 
     static final int FIRST_PIECE_BYTES = 32 * 1024;
     static final int LONGEST_PIECE_BYTES = 256 * 1024;
 
-    /** Between two NAKs of one gap. Each counts as work: with Aeron's 0.1 ms a thread whose turns take longer would never sleep. */
+    /**
+     * Delay between NAKs for the same gap. Each NAK counts as work, so with Aeron's default of 0.1 ms a thread with a
+     * longer duty cycle would never idle.
+     */
     private static final long NAK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final NanoClock clock;
     private int pieceBytes = FIRST_PIECE_BYTES;
 
-    /** What the receiver misses of the last piece is {@code [missedFrom, sentTo)}, offsets in a term. */
+    /** Term offset of the first byte of the last chunk that the receiver is still missing. */
     private int missedFrom;
 
     private int sentTo;
@@ -49,19 +55,22 @@ final class PacedRetransmits extends UnicastFlowControl {
     private long waitNs;
     private long dueNs;
 
-    /** @param clock monotonic */
+    /** @param clock monotonic clock */
     PacedRetransmits(NanoClock clock) {
         this.clock = clock;
     }
 
-    /** Gives one to each publication of a driver that is about to start, in place of the driver's own wait between two copies. */
+    /**
+     * Installs this flow control for all unicast publications and disables the retransmit linger. Must be called
+     * before the driver is launched.
+     */
     static void installIn(MediaDriver.Context context) {
         context.unicastFlowControlSupplier((channel, streamId, registrationId) -> new PacedRetransmits(context.nanoClock()))
                 .retransmitUnicastLingerNs(0)
                 .nakUnicastRetryDelayRatio(Math.ceilDiv(NAK_AGAIN_NS, context.nakUnicastDelayNs()));
     }
 
-    /** Called for each NAK; returns how many bytes from the begin of its gap are sent now, or 0. */
+    /** Called for each NAK. Returns the number of bytes to retransmit from the start of the gap, possibly 0. */
     @Override
     @HotPath
     public int maxRetransmissionLength(int termOffset, int resendLength, int termBufferLength, int mtuLength) {
@@ -90,7 +99,7 @@ final class PacedRetransmits extends UnicastFlowControl {
         pieceBytes = Math.clamp(wishedBytes, mtuLength, LONGEST_PIECE_BYTES);
         wasCutShort = pieceBytes < gapBytes;
         missedFrom = termOffset;
-        // Only whole frames are sent, so one that begins in the last datagram's length may be left out.
+        // Only complete frames are sent, so a frame starting within one MTU of the chunk's end may be omitted.
         sentTo = termOffset + (wasCutShort ? pieceBytes - mtuLength + 1 : gapBytes);
         isArriving = false;
         waitFor(FIRST_WAIT_NS);

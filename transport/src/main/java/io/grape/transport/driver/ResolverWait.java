@@ -8,21 +8,24 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * How the driver's thread for names waits. It has work when a stream is opened, which is seldom, and the driver does not wake it: by default it
- * looks a thousand times a second. Where the driver's work is done by a thread of ours, that one wakes it after each command of a client.
+ * Controls how the driver's name resolver thread idles.
  *
- * <p>Thread: the one that does the driver's work; {@link #idle} is for the resolver's.
+ * <p>The resolver rarely has work, but by default it polls 1,000 times per second because the driver never wakes it.
+ * This class lets it park for longer and, in invoker mode, wakes it after each client command.
+ *
+ * <p>Called on the thread that runs the driver. The strategy returned by {@link #idle} is used by the resolver
+ * thread.
  */
 final class ResolverWait {
     private static final long UNWOKEN_REST_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** The name of a peer that has been silent for seconds is looked up again without a command, and waits so long. */
+    /** Also the maximum delay in re-resolving an unresponsive peer, which happens without a client command. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final WakeableIdle idle = new WakeableIdle(IdleMode.BACKOFF, WakeableIdle.WOKEN_NS);
     private long commandsPosition;
 
-    /** @param driver how the thread waits that takes up what was resolved */
+    /** @param driver idle strategy of the thread that consumes resolution results */
     ResolverWait(DriverThreads threads, WakeableIdle driver) {
         idle.restsFor(threads == DriverThreads.POLLER ? REST_NS : UNWOKEN_REST_NS);
         idle.wakes(driver);
@@ -32,7 +35,7 @@ final class ResolverWait {
         return idle;
     }
 
-    /** The driver has had a turn, and has read the commands of its clients up to there. */
+    /** Wakes the resolver if the driver has consumed client commands since the last call. */
     @HotPath
     void onCommandsRead(long position) {
         if (position != commandsPosition) {
@@ -41,7 +44,7 @@ final class ResolverWait {
         }
     }
 
-    /** Returns the driver as a client is to invoke it while it waits for the answer to a command. */
+    /** Returns a driver invoker that also wakes the resolver, for use while the client awaits a command response. */
     AgentInvoker awaited(AgentInvoker driver, ErrorHandler errors) {
         AgentInvoker invoker = new AgentInvoker(errors, null, new Agent() {
             @Override
@@ -62,7 +65,7 @@ final class ResolverWait {
         return invoker;
     }
 
-    /** The driver is about to be closed, and will wait until the thread has noticed. */
+    /** Stops long parks. Call before closing the driver, which waits for the resolver thread to exit. */
     void endRest() {
         idle.endRest();
     }

@@ -8,10 +8,13 @@ import java.nio.channels.DatagramChannel;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Has Linux cut one write to a connected socket into datagrams: {@code UDP_SEGMENT} of udp(7), since 4.18. They pass its stack as one, and are on
- * the wire what they would have been one by one (de Bruijn and Dumazet, "Optimizing UDP for content delivery", Linux Plumbers Conference 2018).
+ * Sends multiple datagrams in one write to a connected socket using UDP generic segmentation offload
+ * ({@code UDP_SEGMENT} in udp(7), Linux 4.18 and later). The batch traverses the network stack once, and the packets
+ * on the wire are unchanged (de Bruijn and Dumazet, "Optimizing UDP for content delivery", Linux Plumbers Conference
+ * 2018).
  *
- * <p>Any thread makes one, if {@link DatagramReader#isAvailable}. The thread that closes the socket writes.
+ * <p>Requires {@link DatagramReader#isAvailable}. May be created on any thread, but writes must run on the thread
+ * that closes the socket.
  */
 final class SegmentOffload implements DatagramBatch.Segmenter {
     private static final int SOL_UDP = 17;
@@ -25,18 +28,21 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
     private final UnsafeBuffer option = new UnsafeBuffer(ByteBuffer.allocateDirect(Integer.BYTES));
 
     /**
-     * The first one takes a tenth of a second.
+     * Creates an instance for the socket. The first call takes about 100 ms for native linking.
      *
-     * @throws ReflectiveOperationException if this JDK does not tell the descriptors of its channels
+     * @throws ReflectiveOperationException if the JDK does not expose the channel's file descriptor
      */
     SegmentOffload(DatagramChannel socket) throws ReflectiveOperationException {
         this.socket = socket;
         this.descriptor = DatagramReader.descriptorOf(socket);
-        // A call for no socket has the JVM link all that the first real one would wait for.
+        // Call with an invalid descriptor to link the downcall before the first real write.
         cutAt(-1, 0);
     }
 
-    /** The option is set for each write: the JDK may put a new socket behind a channel whose peer has moved, and other writes must not be cut. */
+    /**
+     * Sets the option only for this write, because other writes must not be segmented and the JDK may replace the
+     * underlying socket when the channel reconnects.
+     */
     @Override
     @HotPath
     public int write(ByteBuffer datagrams, int datagramLength) {
@@ -46,7 +52,7 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
         try {
             return socket.write(datagrams);
         } catch (IOException refused) {
-            // They go one by one now, which tells of it if it is the network.
+            // The caller falls back to individual sends, which report any network error.
             return REFUSED;
         } finally {
             cutAt(descriptor, 0);
@@ -60,7 +66,7 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
                             socketDescriptor, SOL_UDP, UDP_SEGMENT, option.addressOffset(), Integer.BYTES)
                     == 0;
         } catch (Throwable impossible) {
-            throw new IllegalStateException("setsockopt could not be called", impossible);
+            throw new IllegalStateException("failed to invoke setsockopt", impossible);
         }
     }
 }

@@ -32,17 +32,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the thread that does a driver's work sleeps: until a datagram lies in one of the driver's sockets, somebody wakes it, or the time
- * is over. The driver says when they are read, as ever.
+ * Blocks the thread that runs the media driver until a driver socket is readable, another thread wakes it, or a
+ * timeout expires. The driver still performs the reads in its duty cycle.
  *
- * <p>A datagram that came before the wait ends it at once, and so does a wake: neither is lost. One thread waits; any thread adds and
- * wakes. Closed once that thread has stopped and the driver is closed.
+ * <p>A datagram or wakeup that arrives before the wait makes it return immediately. One thread waits; any thread may
+ * register sockets or wake it. Close the selector only after that thread has stopped and the driver is closed.
  */
 final class SocketWait implements AutoCloseable {
-    /** A socket of a publication is read so often while nobody waits: what comes there is in no hurry, and seldom. */
+    /** Interval for polling send sockets while the driver is busy. Control messages are infrequent and not urgent. */
     private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Datagrams of a socket after which a {@link DatagramReader} or a {@link DatagramBatch} is made: a start, and a client that asks once, do not pay for it. */
+    /**
+     * Number of datagrams on a socket before a {@link DatagramReader} or {@link DatagramBatch} is created, so that
+     * startup and short-lived clients avoid the cost of native linking.
+     */
     private static final int LINK_AFTER = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(SocketWait.class);
@@ -60,9 +63,9 @@ final class SocketWait implements AutoCloseable {
     }
 
     /**
-     * Opens one without sockets.
+     * Opens a selector with no sockets registered.
      *
-     * @throws FaultException FAIL_NODE if the platform has no room for it
+     * @throws FaultException with severity {@code FAIL_NODE} if the selector or its pipes cannot be opened
      */
     static SocketWait open() {
         Selector selector = null;
@@ -71,11 +74,11 @@ final class SocketWait implements AutoCloseable {
             return new SocketWait(selector, new Doorbell(selector));
         } catch (IOException failed) {
             CloseHelper.quietClose(selector);
-            throw fault("cannot be opened", failed);
+            throw fault("open failed", failed);
         }
     }
 
-    /** Lets a driver that is about to start add each socket that it opens. */
+    /** Configures a driver to register its sockets with this selector. Must be called before the driver is launched. */
     void watch(MediaDriver.Context context, ClosedPorts ports) {
         context.receiveChannelEndpointSupplier(Receiving::new)
                 .sendChannelEndpointSupplier((channel, status, same) -> new Sending(ports, channel, status, same));
@@ -85,15 +88,15 @@ final class SocketWait implements AutoCloseable {
         try {
             channel.register(selector, SelectionKey.OP_READ, endpoint);
         } catch (ClosedChannelException closed) {
-            throw fault("a socket was closed while it was opened", closed);
+            throw fault("socket closed during registration", closed);
         }
         selector.wakeup();
     }
 
     /**
-     * Waits.
+     * Blocks until a socket is readable, {@link #wake} is called or the timeout expires.
      *
-     * @param longestNs rounded to whole milliseconds, at least one
+     * @param longestNs timeout, rounded down to milliseconds with a minimum of 1 ms
      */
     @HotPath
     void await(long longestNs) {
@@ -101,7 +104,7 @@ final class SocketWait implements AutoCloseable {
             selector.select(onReady, Math.max(1, TimeUnit.NANOSECONDS.toMillis(longestNs)));
             waits++;
         } catch (IOException failed) {
-            throw fault("cannot be waited for", failed);
+            throw fault("select failed", failed);
         }
     }
 
@@ -113,18 +116,22 @@ final class SocketWait implements AutoCloseable {
             try {
                 bell.answer(rung);
             } catch (IOException failed) {
-                throw fault("a wake cannot be read", failed);
+                throw fault("cannot drain the wakeup pipe", failed);
             }
         }
     }
 
-    /** Returns the bytes that were read so far, of streams and of their receivers. The thread that does the driver's work. */
+    /** Returns the total bytes received, including control messages. Driver thread only. */
     @HotPath
     long receivedBytes() {
         return receivedBytes;
     }
 
-    /** To be called after each turn of the driver, by its thread; returns whether datagrams are gathered that wait for the next. */
+    /**
+     * Flushes datagram batches that have stopped growing. The driver thread must call this after each duty cycle.
+     *
+     * @return whether any batch was deferred to the next duty cycle
+     */
     @HotPath
     boolean endTurn() {
         boolean isGathering = false;
@@ -134,7 +141,7 @@ final class SocketWait implements AutoCloseable {
         return isGathering;
     }
 
-    /** Returns how a driver with a thread of its own is to wait, so that its turns are {@link #endTurn ended}. */
+    /** Wraps the idle strategy of a shared-mode driver so that {@link #endTurn} runs after each duty cycle. */
     IdleStrategy endingTurns(IdleStrategy idle) {
         return new IdleStrategy() {
             @Override
@@ -154,13 +161,13 @@ final class SocketWait implements AutoCloseable {
         };
     }
 
-    /** Ends the wait, or the next one if there is none. */
+    /** Ends the current wait, or the next one if none is in progress. */
     @HotPath
     void wake() {
         try {
             bell.ring();
         } catch (IOException failed) {
-            throw fault("their thread cannot be woken", failed);
+            throw fault("wakeup failed", failed);
         }
     }
 
@@ -168,7 +175,7 @@ final class SocketWait implements AutoCloseable {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,
-                "The sockets of the media driver: " + what + ": " + cause.getMessage(),
+                "media driver selector: " + what + ": " + cause.getMessage(),
                 cause);
     }
 
@@ -177,11 +184,11 @@ final class SocketWait implements AutoCloseable {
         try (bell) {
             selector.close();
         } catch (IOException failed) {
-            throw fault("cannot be closed", failed);
+            throw fault("close failed", failed);
         }
     }
 
-    /** A socket on which data comes. */
+    /** Receive channel endpoint that adds NAK backoff and allocation-free reads. */
     private final class Receiving extends ReceiveChannelEndpoint {
         private final PacedNaks naks = new PacedNaks();
         private final NanoClock clock;
@@ -245,12 +252,12 @@ final class SocketWait implements AutoCloseable {
             try {
                 reader = DatagramReader.of(receiveDatagramChannel());
             } catch (ReflectiveOperationException refused) {
-                LOG.info("datagrams are read by the JDK, which makes some garbage: {}", refused.toString());
+                LOG.info("Native recvfrom unavailable, falling back to DatagramChannel: {}", refused.toString());
             }
         }
     }
 
-    /** A socket on which receivers say how far they are and what they miss. */
+    /** Send channel endpoint that batches datagrams and limits polling for status messages and NAKs. */
     private final class Sending extends ClosedPorts.Endpoint {
         private final NanoClock clock;
         private final int mtuLength;
@@ -294,7 +301,7 @@ final class SocketWait implements AutoCloseable {
             try {
                 offload = new SegmentOffload(sendDatagramChannel);
             } catch (ReflectiveOperationException refused) {
-                LOG.info("datagrams are sent one by one: {}", refused.toString());
+                LOG.info("UDP segmentation offload unavailable, sending datagrams individually: {}", refused.toString());
             }
         }
 
@@ -313,7 +320,7 @@ final class SocketWait implements AutoCloseable {
         public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
             long nowNs = clock.nanoTime();
             if (waitsSeen != waits) {
-                // A wait is as good as a look: it has said whether there is anything.
+                // A select counts as a poll, because it reports whether the socket is readable.
                 waitsSeen = waits;
                 lookedNs = nowNs;
             }

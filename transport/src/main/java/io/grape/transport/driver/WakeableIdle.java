@@ -9,28 +9,32 @@ import org.agrona.concurrent.IdleStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one thread waits, if the threads that make work for it can say so: it parks as soon as it has looked once more, a park ends
- * when it is woken, and after a turn with work it wakes the threads that may have got work from it. It neither spins nor yields: on few
- * processors that takes them from those who have work, and Linux makes a thread that has yielded often wait for its next turn.
+ * An idle strategy that parks its thread until a producer wakes it or a timeout expires. After a duty cycle that did
+ * work, it wakes the registered downstream threads. The thread that runs the media driver blocks on the driver's
+ * sockets instead, so incoming datagrams also wake it.
  *
- * <p>The thread that does a driver's work parks on the driver's sockets: what comes to them wakes it as the other threads do.
+ * <p>In {@link IdleMode#BACKOFF} mode it neither spins nor yields: spinning takes CPU time from busy threads on small
+ * machines, and Linux deprioritises threads that yield often. Other modes delegate to the standard strategy and
+ * ignore wakeups.
  *
- * <p>No wake is lost: a thread says that it is about to park before it looks for work once more, and what is made
- * after that look finds it saying so. In the modes that never park nobody has to be woken, and nobody is.
+ * <p>Wakeups cannot be lost. The thread announces that it is about to park and then polls once more, so a producer
+ * that publishes work after that poll sees the announcement.
  *
- * <p>A thread that {@link #restsFor} notices when next to nothing is going on: then its parks are long. It
- * counts its own turns with work, so that the heartbeats of an idle cluster do not keep it busy, and is as before at the first burst.
+ * <p>With {@link #restsFor}, a mostly inactive thread enters <i>deep idle</i> and parks for longer. Activity is
+ * measured as the rate of duty cycles that did work, so heartbeats alone do not prevent deep idle, while a burst of
+ * work ends it.
  *
- * <p>One thread idles; any thread wakes. Links are made before the threads start, or by the thread that starts them.
+ * <p>One thread idles; any thread may wake it. Wake targets must be added before the threads start, or by the thread
+ * that starts them.
  */
 public final class WakeableIdle implements IdleStrategy {
-    /** Longest park of a thread that nobody wakes: as {@link IdleMode#BACKOFF}. */
+    /** Maximum park period for a thread that receives no wakeups; the same as for {@link IdleMode#BACKOFF}. */
     public static final long ALONE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Longest park of a thread that is woken for its work but also has some that is due by time, which is seen so often. */
+    /** Maximum park period for a thread that is woken for new work but must also check timers. */
     public static final long WOKEN_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Turns with work within a {@link #WINDOW_NS} from which a thread is not at rest: some 500 a second. */
+    /** Number of busy duty cycles per {@link #WINDOW_NS} that prevents deep idle (500 per second). */
     private static final int BUSY_TURNS = 32;
 
     private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(64);
@@ -58,14 +62,14 @@ public final class WakeableIdle implements IdleStrategy {
     private long parkNs = MIN_PARK_NS;
 
     /**
-     * @param mode      BACKOFF parks; the others are as they are
-     * @param maxParkNs longest park, nanoseconds; {@link #ALONE_NS}, {@link #WOKEN_NS} or longer
+     * @param mode {@code BACKOFF} parks until woken; other modes use their standard strategy
+     * @param maxParkNs maximum park period: {@link #ALONE_NS}, {@link #WOKEN_NS} or longer
      */
     public WakeableIdle(IdleMode mode, long maxParkNs) {
         this(mode, maxParkNs, null);
     }
 
-    /** As the other, for the thread that does a driver's work: what comes to its sockets wakes it too. */
+    /** Creates a strategy for the thread that runs the driver, which is also woken by incoming datagrams. */
     WakeableIdle(IdleMode mode, long maxParkNs, @Nullable SocketWait sockets) {
         this.neverParks = mode == IdleMode.BACKOFF ? null : mode.newStrategy();
         this.maxParkNs = maxParkNs;
@@ -73,10 +77,10 @@ public final class WakeableIdle implements IdleStrategy {
     }
 
     /**
-     * Wakes another thread after each turn with work, if that thread then has work.
+     * Registers a thread to wake after each duty cycle that did work, provided it has work pending.
      *
-     * @param next    the other thread's
-     * @param hasWork asked on this thread
+     * @param next the target thread's idle strategy
+     * @param hasWork whether the target has work; evaluated on the waking thread
      */
     public void wakes(WakeableIdle next, BooleanSupplier hasWork) {
         Link[] before = links;
@@ -86,37 +90,38 @@ public final class WakeableIdle implements IdleStrategy {
         links = after;
     }
 
-    /** Wakes another thread after each turn with work. */
+    /** Registers a thread to wake after each duty cycle that did work. */
     public void wakes(WakeableIdle next) {
         wakes(next, () -> true);
     }
 
     /**
-     * Lets the thread rest when little happens to it.
+     * Allows longer parks while the thread is mostly inactive.
      *
-     * @param parkNs longest park then, nanoseconds; what comes without a wake waits so long
+     * @param parkNs maximum park period in deep idle, and thus the maximum delay for work that arrives without a
+     *     wakeup
      */
     public void restsFor(long parkNs) {
         restNs = parkNs;
     }
 
-    /** As the other, but only while something holds, which the idling thread asks before each rest. */
+    /** Allows deep idle only while a condition holds. The idling thread evaluates it before each long park. */
     public void restsFor(long parkNs, BooleanSupplier when) {
         mayRest = when;
         restsFor(parkNs);
     }
 
-    /** Ends long parks for good, so that the thread notices soon that it is to end. */
+    /** Disables long parks and wakes the thread, so that it responds promptly to shutdown. */
     public void endRest() {
         restNs = WOKEN_NS;
         wake();
     }
 
     /**
-     * Lets a thread that rests on its sockets wait for another time while nothing is due.
+     * Sets a separate selector timeout for deep idle, used while no timers are due.
      *
-     * @param parkNs longest wait then, nanoseconds
-     * @param when asked by the idling thread before each rest
+     * @param parkNs selector timeout while the condition holds
+     * @param when evaluated by the idling thread before each long park
      */
     public void sleepsFor(long parkNs, BooleanSupplier when) {
         sleepNs = parkNs;
@@ -124,21 +129,21 @@ public final class WakeableIdle implements IdleStrategy {
     }
 
     /**
-     * Says when work may come of which neither a wake tells nor a socket: through shared memory. Then the thread does not wait for its sockets,
-     * and does not rest for longer than a millisecond.
+     * Declares when work can arrive without a wakeup or socket event, for example over IPC. While the condition
+     * holds, the thread does not block on the selector and deep idle parks are capped at 1 ms.
      *
-     * @param comes asked by the idling thread, seldom
+     * @param comes evaluated by the idling thread each time it becomes idle
      */
     public void unseenWork(BooleanSupplier comes) {
         unseen = comes;
     }
 
-    /** Returns whether all that makes work for this thread wakes it, unless {@link #unseenWork} says otherwise. */
+    /** Returns whether incoming datagrams wake this thread, subject to {@link #unseenWork}. */
     public boolean isWokenBySockets() {
         return sockets != null && neverParks == null;
     }
 
-    /** Ends the park of the thread that idles with this, or the next one if it is about to park. */
+    /** Wakes the thread if it is parked or about to park. */
     @HotPath
     public void wake() {
         showWork();
@@ -155,8 +160,8 @@ public final class WakeableIdle implements IdleStrategy {
     }
 
     /**
-     * Makes what was published visible before it is asked who idles. Without it the answer may be older than the work, and a thread that looked for
-     * the work in that moment parks with nobody to wake it (Dekker's problem).
+     * Orders the publication of work before the read of the consumer's idle state, as in Dekker's algorithm. Without
+     * the fence, producer and consumer could each miss the other's write and the wakeup would be lost.
      */
     @HotPath
     private static void showWork() {
@@ -194,7 +199,7 @@ public final class WakeableIdle implements IdleStrategy {
             seesAll = !unseen.getAsBoolean();
             parksAlone = sockets == null || !seesAll;
             idling = Thread.currentThread();
-            // One more look for work, after the thread has said that it parks, and then it does.
+            // Return so that the caller polls once more after the announcement. The next call parks.
             announced = true;
         } else {
             park();
@@ -218,7 +223,7 @@ public final class WakeableIdle implements IdleStrategy {
         parkNs = Math.min(parkNs * 2, maxParkNs);
     }
 
-    /** Whether there was so little to do for a while that the thread may rest. */
+    /** At the end of each window, enters or leaves deep idle based on the number of busy duty cycles. */
     @HotPath
     private void lookBack(long nowNs) {
         long passedNs = nowNs - windowNs;

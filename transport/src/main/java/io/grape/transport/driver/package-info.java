@@ -1,8 +1,9 @@
 /**
- * The media driver: one inside this process or one that runs already, where its files lie, and how its threads wait.
+ * Launches or connects to the Aeron media driver, and configures its directory, sockets, retransmission and idle
+ * strategies.
  *
- * <p>Called at start and stop, from any thread. It knows directories, sockets' limits and Aeron's own settings; it knows
- * no stream and no peer.
+ * <p>Start reading at {@link io.grape.transport.driver.DriverHandle}, which may be opened and closed from any thread.
+ * This package is independent of Grape's streams and peers.
  */
 @NullMarked
 package io.grape.transport.driver;

@@ -2,9 +2,9 @@ package io.grape.transport.fault;
 
 import org.agrona.DirectBuffer;
 
-/** Decides the fate of each message to a peer; called by the sending thread only. */
+/** Decides whether each message to a peer is dropped, duplicated or delayed. Called only by the sending thread. */
 public interface LinkFaults {
-    /** Nothing goes wrong. */
+    /** Injects no faults. */
     LinkFaults NONE = new LinkFaults() {
         @Override
         public int copies(int peerNodeId) {
@@ -18,31 +18,31 @@ public interface LinkFaults {
     };
 
     /**
-     * Returns how often the next message to a peer is delivered.
+     * Returns the number of copies of the next message to deliver.
      *
-     * @param peerNodeId to whom
-     * @return 0 loses it, 1 is as it should be, more duplicates it
+     * @param peerNodeId destination node id
+     * @return 0 to drop the message, 1 to deliver it normally, or more to duplicate it
      */
     int copies(int peerNodeId);
 
     /**
-     * The same for faults that look at the message; usually what it says does not matter.
+     * Like {@link #copies(int)}, for faults that depend on the message contents. The default implementation ignores
+     * the contents.
      *
-     * @param peerNodeId to whom
-     * @param message    holds it
-     * @param offset     of its first byte
-     * @param length     in bytes
-     * @return as above
+     * @param peerNodeId destination node id
+     * @param message buffer containing the message
+     * @param offset offset of the message in the buffer
+     * @param length message length in bytes
      */
     default int copies(int peerNodeId, DirectBuffer message, int offset, int length) {
         return copies(peerNodeId);
     }
 
     /**
-     * Returns how long the next copy to a peer is held back; later messages may overtake it.
+     * Returns the delay for the next copy. Delays can reorder messages.
      *
-     * @param peerNodeId to whom
-     * @return nanoseconds; 0 sends it now
+     * @param peerNodeId destination node id
+     * @return the delay in nanoseconds, or 0 to send immediately
      */
     long delayNs(int peerNodeId);
 }

@@ -1,8 +1,8 @@
 /**
- * What goes wrong between nodes on purpose: loss, duplication, delay and one-way cuts, from a seed.
+ * Fault injection between nodes: message loss, duplication, delay and one-way partitions.
  *
- * <p>Off by default. Called by the thread that sends to peers; the controls may be turned from any thread. It knows
- * peers by number and messages as bytes.
+ * <p>Disabled by default. Faults are applied on the thread that sends to peers and may be reconfigured from any
+ * thread.
  */
 @NullMarked
 package io.grape.transport.fault;

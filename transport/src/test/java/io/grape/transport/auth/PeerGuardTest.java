@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two guards and a stranger on a network of lists: a stream from node A to node B has the Aeron session 100 * A + 10 * B + stream. */
+/**
+ * Tests authentication over an in-memory network. The stream from node A to node B has session id {@code 100 * A + 10
+ * * B + streamId}.
+ */
 class PeerGuardTest {
     private static final int RAFT = 3;
     private static final int BULK = 4;
@@ -86,7 +89,7 @@ class PeerGuardTest {
     private final Node one = new Node(1, SECRET, 2);
     private final Node two = new Node(2, SECRET, 1);
 
-    /** Lets all messages arrive, and those that they cause; returns them. */
+    /** Delivers packets until the network is empty and returns them. */
     private List<Sent> deliver() {
         List<Sent> all = new ArrayList<>();
         while (!network.isEmpty()) {
@@ -117,7 +120,7 @@ class PeerGuardTest {
         assertThat(two.hears(raftMessage(1, 2, RAFT))).isTrue();
         assertThat(one.hears(raftMessage(2, 1, RAFT))).isTrue();
         assertThat(two.hears(raftMessage(1, 2, BULK)))
-                .as("each stream for itself")
+                .as("each stream is authenticated separately")
                 .isFalse();
         one.hasBulk = true;
         nowNs += PeerGuard.HELLO_INTERVAL_NS;
@@ -146,12 +149,12 @@ class PeerGuardTest {
                 .findFirst()
                 .orElseThrow();
 
-        // Again on the same session: nothing was asked, and nothing changes.
+        // Replay on the same session: the proof is rejected, but the session stays authenticated.
         assertThat(two.hears(proof)).isFalse();
         assertThat(two.guard.refusedProofs()).isOne();
         assertThat(two.hears(raftMessage(1, 2, RAFT))).isTrue();
 
-        // On a session of a stranger, which asked to be challenged: another number was drawn.
+        // Replay on the attacker's session, which is challenged with a different nonce.
         int strange = 9999;
         recorded.forEach(sent -> two.hears(sent, strange));
         assertThat(two.hears(raftMessage(1, 2, RAFT), strange)).isFalse();
@@ -159,12 +162,12 @@ class PeerGuardTest {
         backwards.forEach(sent -> two.hears(sent, strange + 1));
         assertThat(two.hears(raftMessage(1, 2, RAFT), strange + 1)).isFalse();
 
-        // After the session has gone and come again under its number.
+        // Replay after the session was removed and its id reused.
         two.guard.forget(RAFT, proof.sessionId());
         recorded.forEach(two::hears);
         assertThat(two.hears(raftMessage(1, 2, RAFT))).isFalse();
 
-        // A challenge that node 1 has seen gives a proof of node 1 to node 2, on node 1's own stream, and nothing else.
+        // Replaying challenges to node 1 only makes it send to node 2 on its own stream.
         network.clear();
         recorded.stream().filter(sent -> sent.to() == 1).forEach(one::hears);
         assertThat(network).allSatisfy(sent -> {
@@ -186,7 +189,7 @@ class PeerGuardTest {
         assertThat(two.hears(raftMessage(1, 2, RAFT))).isFalse();
     }
 
-    /** A proof stands in line with all else on its stream: behind a snapshot on a narrow link, for seconds. */
+    /** On a slow link, a proof can be queued behind a snapshot for seconds. */
     @ParameterizedTest
     @ValueSource(ints = {3, 8, 16})
     void aPeerIsStillHeardWhenEachMessageTakesAsLongAsSoManyHellos(int hellos) {
@@ -233,11 +236,11 @@ class PeerGuardTest {
         assertThat(network)
                 .hasSizeLessThanOrEqualTo(PeerGuard.MOST_A_SECOND)
                 .allSatisfy(sent -> assertThat(sent.to())
-                        .as("a challenge goes to where node 1 is, not to where the hello came from")
+                        .as("challenges go to the registered address of node 1")
                         .isOne());
         assertThat(two.guard.droppedFrames()).isGreaterThanOrEqualTo(10_000);
 
-        // They have taken every place, for a second: then the real one comes in.
+        // The session table is full, but the real peer can evict an entry once its challenge times out.
         network.clear();
         nowNs += TimeUnit.SECONDS.toNanos(2);
         handshake();

@@ -10,7 +10,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.SplittableRandom;
 
-/** A link on loopback between one sending socket and one receiver. It drops what its queue has no room for; answers pass at once. One thread. */
+/**
+ * UDP proxy that simulates a bandwidth-limited link with a tail-drop queue between one sender and one receiver.
+ * Return traffic is forwarded immediately. Not thread-safe.
+ */
 final class Bottleneck implements AutoCloseable {
     private final Link link;
     private final SocketAddress receiver;
@@ -22,7 +25,7 @@ final class Bottleneck implements AutoCloseable {
     private long busyUntilNs = System.nanoTime();
     private long offeredBytes;
 
-    /** What a link is like; so many percent are lost besides those that find the queue full. */
+    /** Link parameters. {@code lossPercent} is random loss in addition to queue overflow. */
     record Link(int mbitPerSecond, int queueKib, int delayMs, int lossPercent) {
         long nanosFor(int bytes) {
             return 8_000L * bytes / mbitPerSecond;
@@ -40,12 +43,12 @@ final class Bottleneck implements AutoCloseable {
         socket.configureBlocking(false);
     }
 
-    /** Where the sender is to send. */
+    /** Returns the endpoint that the sender should publish to. */
     String endpoint() {
         return "127.0.0.1:" + socket.socket().getLocalPort();
     }
 
-    /** All that came from the sender, dropped or not. */
+    /** Returns the total bytes received from the sender, including dropped datagrams. */
     long offeredBytes() {
         return offeredBytes;
     }

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The table of docs/adr/0102: ways to send again what was lost, over several links. Runs only when it is named. */
+/** Compares retransmission strategies over several simulated links. Runs only when selected by name. */
 class CongestionMeasurement {
     private static final Duration EACH = Duration.ofSeconds(4);
     private static final List<Link> LINKS = List.of(
@@ -33,8 +33,8 @@ class CongestionMeasurement {
     @Test
     void measure() throws IOException {
         run(LINKS.getLast(), WAYS.getLast());
-        System.out.println("Mbit/s that arrive / bytes sent for each of them / longest silence in ms");
-        System.out.println("| | Aeron's defaults | a copy in 100 ms | Aeron's CUBIC | paced |");
+        System.out.println("Goodput (Mbit/s) / send amplification / maximum heartbeat gap (ms)");
+        System.out.println("| | Aeron defaults | 100 ms linger | Aeron CUBIC | paced |");
         for (Link link : LINKS) {
             StringBuilder row = new StringBuilder("| " + link + " |");
             for (Consumer<MediaDriver.Context> way : WAYS) {

@@ -77,7 +77,7 @@ class DatagramReaderTest {
                 withGarbage += threads.getCurrentThreadAllocatedBytes() == before ? 0 : 1;
             }
             assertThat(withGarbage)
-                    .as("the first of each, and while the JVM links")
+                    .as("only cache misses and native linking may allocate")
                     .isLessThan(20);
         }
     }

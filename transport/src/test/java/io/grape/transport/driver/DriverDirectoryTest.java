@@ -53,7 +53,7 @@ class DriverDirectoryTest {
         assertThat(unnamed).exists();
     }
 
-    /** Chaos, seed 3003. Aeron says that the file is there just before it opens it. */
+    /** Aeron logs just before opening the CnC file, so deleting it from the log callback reproduces the race. */
     @Test
     void aLeftOverThatAnotherProcessRemovesMeanwhileIsLeftToIt() throws IOException {
         Path dead = Files.createDirectory(shared.resolve(DriverDirectory.nodeName("me", 1, "a:1", endedProcess())));

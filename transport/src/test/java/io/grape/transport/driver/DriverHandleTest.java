@@ -115,8 +115,8 @@ class DriverHandleTest {
     void absentExternalDriverIsAFaultThatSaysWhatToDo() {
         assertThatThrownBy(() -> DriverHandle.forClient(DriverConfig.external(folder.resolve("none")), 1))
                 .isInstanceOf(FaultException.class)
-                .hasMessageContaining("No media driver answers in " + folder.resolve("none"))
-                .hasMessageContaining("Start it");
+                .hasMessageContaining("cannot connect to a media driver in " + folder.resolve("none"))
+                .hasMessageContaining("Start the driver");
     }
 
     @Test

@@ -26,7 +26,7 @@ class PacedNaksTest {
 
     private final PacedNaks naks = new PacedNaks();
 
-    /** Aeron asks every 2 ms; returns when it may send. */
+    /** Attempts a NAK every 2 ms, as Aeron does, and returns the times at which one was allowed. */
     private List<Integer> named(int streamId, int fromMs, int toMs) {
         List<Integer> atMs = new ArrayList<>();
         for (int ms = fromMs; ms < toMs; ms += 2) {
@@ -96,7 +96,7 @@ class PacedNaksTest {
         }
     }
 
-    /** A slow machine names it more seldom still, so none can fail this. */
+    /** Asserts only an upper bound on the NAK rate, so a slow machine cannot cause a failure. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aDriverNamesAGapThatStaysOpenNoMoreOftenThanItsPaceAllows() throws IOException {

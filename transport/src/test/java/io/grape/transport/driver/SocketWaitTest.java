@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Waits are for an hour: what ends them is what is tested. */
+/** Waits use a one-hour timeout, so a lost wakeup makes the test time out. */
 @Timeout(60)
 class SocketWaitTest {
     private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
@@ -102,7 +102,7 @@ class SocketWaitTest {
         }
     }
 
-    /** One message at a time: a batch that stayed behind would wait for a heartbeat, and all of them for minutes. */
+    /** Sends one message at a time. If batches were flushed only by the next heartbeat, the test would time out. */
     @ParameterizedTest
     @EnumSource(names = {"POLLER", "SHARED"})
     void messagesOfManyDatagramsArriveAsTheyWereWithoutBeingSentAgain(DriverThreads threads) {
@@ -121,12 +121,12 @@ class SocketWaitTest {
             for (int i = 0; i < 1_500; i++) {
                 byte[] message = new byte[random.nextInt(1, 20_000)];
                 random.nextBytes(message);
-                Polling.until("room for a message", () -> {
+                Polling.until("offer accepted", () -> {
                     driver.doWork();
                     return in.isConnected() && out.offer(new UnsafeBuffer(message)) > 0;
                 });
                 driver.idle().wake();
-                Polling.until("the message", () -> {
+                Polling.until("message received", () -> {
                     driver.doWork();
                     in.poll(hearing, 100);
                     return !heard.isEmpty();
@@ -194,7 +194,7 @@ class SocketWaitTest {
     @Test
     void whoIsWokenNeverWaitsForALockOfTheWakers() throws InterruptedException {
         try (SocketWait sockets = SocketWait.open()) {
-            // Loading classes takes locks.
+            // Warm up first, because class loading acquires locks.
             serve(sockets, 3, 10);
 
             assertThat(serve(sockets, 3, 5_000)).isZero();
@@ -208,7 +208,7 @@ class SocketWaitTest {
         }
     }
 
-    /** Each of the wakers asks so often, and waits for the answer. Returns how often this thread found a lock taken meanwhile. */
+    /** Serves blocking requests from several threads and returns how often the calling thread blocked on a monitor. */
     private static long serve(SocketWait sockets, int wakers, int times) throws InterruptedException {
         Queue<Semaphore> asking = new ConcurrentLinkedQueue<>();
         Runnable waker = () -> {
@@ -228,7 +228,7 @@ class SocketWaitTest {
             while (asking.isEmpty()) {
                 sockets.await(HOUR_NS);
                 if (Thread.interrupted()) {
-                    throw new InterruptedException("a wake was lost");
+                    throw new InterruptedException("lost wakeup");
                 }
             }
             asking.remove().release();

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Bulk data through a {@link Bottleneck} as fast as it is taken, and heartbeats beside it on a stream of their own. One thread. */
+/**
+ * Sends bulk data through a {@link Bottleneck} at the maximum rate, with heartbeats on a separate stream.
+ * Single-threaded.
+ */
 final class Transfer {
     private static final int MESSAGE_BYTES = 1 << 16;
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -29,17 +32,17 @@ final class Transfer {
     private long arrivedBytes;
 
     /**
-     * What became of it.
+     * Measurements from one transfer.
      *
-     * @param copies bytes that the link was offered, for each that arrived
-     * @param longestSilenceMs between two heartbeats, which are sent every 50 ms
+     * @param copies bytes offered to the link per byte received
+     * @param longestSilenceMs longest interval between received heartbeats, which are sent every 50 ms
      */
     record Outcome(long arrivedBytes, double seconds, double copies, double longestSilenceMs) {}
 
     /**
-     * Sends until so many bytes have arrived, or the time is over.
+     * Sends until {@code bytes} bytes have been received or the timeout expires.
      *
-     * @param driverWork a turn of the driver, which sends and receives
+     * @param driverWork runs one duty cycle of the media driver
      */
     static Outcome run(Aeron aeron, Runnable driverWork, Bottleneck.Link link, long bytes, Duration patience)
             throws IOException {

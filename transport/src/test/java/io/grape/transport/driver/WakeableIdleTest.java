@@ -98,7 +98,7 @@ class WakeableIdleTest {
 
         for (int i = 0; i < 200; i++) {
             if (i % 50 == 0) {
-                // Once it rests, only a wake ends its park.
+                // In deep idle, only a wakeup ends the park.
                 while (thread.getState() != Thread.State.TIMED_WAITING) {
                     Thread.onSpinWait();
                 }

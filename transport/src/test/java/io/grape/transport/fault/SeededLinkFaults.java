@@ -6,26 +6,26 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Faults drawn from a seed: the same seed and the same sequence of sends meet the same fates.
+ * Injects pseudorandom faults. The same seed and sequence of sends produce the same faults.
  *
- * <p>Rates, cuts and mends may be set from any thread while messages flow.
+ * <p>Rates and partitions may be changed from any thread while messages are being sent.
  */
 public final class SeededLinkFaults implements LinkFaults {
     private static final int PER_MILLE = 1000;
 
     /**
-     * How often and how badly.
+     * Fault probabilities, in parts per thousand.
      *
-     * @param dropPerMille      of messages lost
-     * @param duplicatePerMille of messages delivered twice
-     * @param delayPerMille     of copies held back
-     * @param maxDelayNs        longest delay, nanoseconds; drawn evenly from 1
+     * @param dropPerMille probability of dropping a message
+     * @param duplicatePerMille probability of delivering a message twice
+     * @param delayPerMille probability of delaying a copy
+     * @param maxDelayNs maximum delay; delays are uniformly distributed from 1 ns to this value
      */
     public record Rates(int dropPerMille, int duplicatePerMille, int delayPerMille, long maxDelayNs) {
-        /** Nothing at random; cuts still count. */
+        /** No random faults. Partitions still apply. */
         public static final Rates NONE = new Rates(0, 0, 0, 1);
 
-        /** Refuses rates outside 0 to 1000 and a delay below 1. */
+        /** Rejects rates outside 0 to 1000 and a maximum delay below 1 ns. */
         public Rates {
             check("dropPerMille", dropPerMille);
             check("duplicatePerMille", duplicatePerMille);
@@ -47,37 +47,25 @@ public final class SeededLinkFaults implements LinkFaults {
     private volatile Rates rates;
 
     /**
-     * @param seed  of all draws
-     * @param rates to begin with
+     * @param seed random seed
+     * @param rates initial fault rates
      */
     public SeededLinkFaults(long seed, Rates rates) {
         this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         this.rates = rates;
     }
 
-    /**
-     * Sets other rates; any thread.
-     *
-     * @param value from the next message on
-     */
+    /** Sets the fault rates for subsequent messages. */
     public void rates(Rates value) {
         rates = value;
     }
 
-    /**
-     * Cuts the link to a peer in this direction; any thread.
-     *
-     * @param peerNodeId to whom nothing is delivered from now on
-     */
+    /** Starts a one-way partition that drops all messages to the peer. */
     public void cut(int peerNodeId) {
         cuts.put(peerNodeId, Boolean.TRUE);
     }
 
-    /**
-     * Mends the link to a peer; any thread.
-     *
-     * @param peerNodeId to whom messages are delivered again
-     */
+    /** Ends the partition from the peer. */
     public void mend(int peerNodeId) {
         cuts.remove(peerNodeId);
     }

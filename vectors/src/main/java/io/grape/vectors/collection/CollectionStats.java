@@ -3,13 +3,13 @@ package io.grape.vectors.collection;
 import io.grape.vectors.PointStoreStats;
 
 /**
- * A collection in numbers, as of about now.
+ * Approximate statistics of a collection.
  *
- * @param points of the store
- * @param index what there is of a graph
- * @param indexedRows rows that searches find through the graph, dead ones included
- * @param tailRows rows that wait to be linked, and are scanned meanwhile; 0 where there is no graph to be
- * @param graphNodes nodes of the graph
+ * @param points statistics of the point store
+ * @param index state of the graph index
+ * @param indexedRows number of rows covered by the graph, including deleted rows
+ * @param tailRows number of rows waiting to be indexed; 0 unless a graph is being built
+ * @param graphNodes number of nodes in the graph
  */
 public record CollectionStats(
         PointStoreStats points, IndexState index, long indexedRows, long tailRows, long graphNodes) {}

@@ -3,18 +3,20 @@ package io.grape.vectors.collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices that a collection is searched while rows arrive faster than a core could link them, and then gives linking a quarter of its thread's
- * time at most.
+ * Limits indexing to about a quarter of the builder thread's time while a collection is being searched and rows
+ * arrive faster than one core can index them.
  *
- * <p>The tail grows either way. But a core that is never idle sends whoever wakes up, the writer or the system with pages for the disk,
- * to the core that searches. Linking has all of the time again a moment after the rows have slowed down or the searches have ended. Thread: the
- * builder's. Times are nanoseconds of a monotonic clock.
+ * <p>During such a write burst the backlog grows either way. However, if the indexing core is never idle, the OS
+ * schedules the writer and page writeback on the core that runs searches, which raises search latency. Throttling
+ * ends shortly after writes slow down or searches stop.
+ *
+ * <p>Used only by the builder thread. Times are nanoseconds from a monotonic clock.
  */
 final class Flood {
-    /** Long enough to see several batches. */
+    /** Measurement window, long enough to span several write batches. */
     static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A rest is so many times as long as the turn before it. */
+    /** Length of a pause as a multiple of the preceding work period. */
     static final int REST_TO_TURN = 3;
 
     private boolean hasLooked;
@@ -25,17 +27,17 @@ final class Flood {
     private long restEndsNs;
     private boolean isOn;
 
-    /** Whether it is time to {@link #look}. */
+    /** Returns whether {@link #look} should be called. */
     boolean isLookDue(long nowNs) {
         return !hasLooked || nowNs - windowNs >= WINDOW_NS;
     }
 
     /**
-     * Judges the time since the last look.
+     * Decides from the window just ended whether to throttle, and starts a new window.
      *
-     * @param rows    that have arrived so far
-     * @param linked  of those
-     * @param mayRest whether anybody searched the tail meanwhile, and it has room to grow
+     * @param rows total number of rows appended
+     * @param linked total number of rows indexed
+     * @param mayRest whether unindexed rows were searched during the window and the backlog is allowed to grow
      */
     void look(long rows, long linked, boolean mayRest, long nowNs) {
         double arrivalRate = (double) (rows - windowRows) / (nowNs - windowNs);
@@ -47,12 +49,12 @@ final class Flood {
         linkingNs = 0;
     }
 
-    /** Whether linking waits. */
+    /** Returns whether indexing is currently paused. */
     boolean rests(long nowNs) {
         return isOn && nowNs - restEndsNs < 0;
     }
 
-    /** Takes note of a turn in which rows could be linked. */
+    /** Records a period of indexing work and computes the pause that follows it. */
     void onTurn(long beganNs, long endedNs) {
         linkingNs += endedNs - beganNs;
         restEndsNs = endedNs + Math.min(REST_TO_TURN * (endedNs - beganNs), WINDOW_NS / 2);

@@ -8,18 +8,25 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Links what arrives in any collection, a row at a turn, on a thread of its own that parks while there is nothing to do.
+ * Agent that inserts new rows into the graphs of all registered collections, one row per collection per duty cycle.
+ * Write bursts are throttled by {@link Flood}.
  *
- * <p>During a {@link Flood} it throttles itself. Threads: {@link #add}, {@link #hold} and {@link #go} any; the rest the
- * builder's.
+ * <p>{@link #add}, {@link #hold} and {@link #go} may be called from any thread. Other methods run on the builder
+ * thread unless noted.
  */
 public final class IndexBuilder implements Agent {
-    /** Nodes that are looked at in a turn when no row waits: each takes some microseconds, where to link a row takes a quarter of a millisecond. */
+    /**
+     * Nodes maintained per duty cycle when there is no backlog. Each takes a few microseconds, compared with about
+     * 250 for an insertion.
+     */
     private static final int NODES_A_TURN = 4;
 
     private final LinkingPace pace;
 
-    /** Replaced, never changed. The iterator of a list would be garbage in every turn for as long as the second compiler has not seen to it. */
+    /**
+     * Copy-on-write. An array is used because a list iterator would allocate on every duty cycle until C2 compiles
+     * the loop.
+     */
     @SuppressWarnings("VolatileArrayField")
     private volatile VectorCollection[] collections = {};
 
@@ -28,37 +35,44 @@ public final class IndexBuilder implements Agent {
     private volatile boolean expectsSearches;
     private volatile boolean isReady;
 
-    /** Links whatever arrives at once. */
+    /** Creates a builder that indexes rows as soon as they arrive. */
     public IndexBuilder() {
         this(LinkingPace.AT_ONCE);
     }
 
-    /** @param pace says when linking may wait for better times */
+    /**
+     * Creates a builder.
+     *
+     * @param pace decides when indexing is deferred
+     */
     public IndexBuilder(LinkingPace pace) {
         this.pace = pace;
     }
 
-    /** Links nothing until {@link #go}: a process that starts has better use for its cores. */
+    /** Pauses indexing until {@link #go} is called, for example to free CPU during startup. */
     public void hold() {
         held = true;
     }
 
-    /** Links from now on. */
+    /** Resumes indexing. */
     public void go() {
         held = false;
     }
 
-    /** Has long tails coded from now on, also those that nobody has searched yet. Any thread. */
+    /** Enables quantization of large backlogs even before their first search. Thread-safe. */
     public void expectSearches() {
         expectsSearches = true;
     }
 
-    /** Returns whether every collection was {@linkplain GraphIndexer#isReadyForSearches ready for searches} in the last turn. Any thread. */
+    /**
+     * Returns whether every collection was {@linkplain GraphIndexer#isReadyForSearches ready for searches} in the
+     * last duty cycle. Thread-safe.
+     */
     public boolean isReadyForSearches() {
         return isReady;
     }
 
-    /** Takes over the linking of a collection, until it is closed. */
+    /** Registers a collection, which is then indexed until it is closed. */
     public synchronized void add(VectorCollection collection) {
         VectorCollection[] more = Arrays.copyOf(collections, collections.length + 1);
         more[more.length - 1] = collection;
@@ -72,9 +86,9 @@ public final class IndexBuilder implements Agent {
     }
 
     /**
-     * Another thread for the linking of all collections. Ends before this one.
+     * Creates an agent for an additional indexing thread. It must be closed before this builder.
      *
-     * @param number tells its thread from others
+     * @param number suffix of the worker's thread name
      */
     public IndexHelper newHelper(int number) {
         hasHelpers = true;
@@ -112,7 +126,7 @@ public final class IndexBuilder implements Agent {
         if (expectsSearches) {
             collection.expectSearches();
         }
-        // Whoever asks for helpers has cores to spare.
+        // Additional workers imply spare cores, so there is no need to throttle.
         return hasHelpers ? collection.buildWork(1) : collection.linkUnlessFlooded(SystemNanoClock.INSTANCE);
     }
 
@@ -124,7 +138,7 @@ public final class IndexBuilder implements Agent {
         collection.endBuilding();
     }
 
-    /** Makes every graph durable as it is. */
+    /** Checkpoints every graph and releases the indexers. */
     @Override
     public void onClose() {
         for (VectorCollection collection : collections) {

@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
 
 /**
- * Links rows beside the {@link IndexBuilder} that made it, on a thread of its own, where enough of them wait to be worth it.
+ * Agent that inserts rows in parallel with an {@link IndexBuilder} when a collection has a large backlog.
  *
- * <p>Opening, checkpoints, repair and warnings stay the builder's. With helpers the edges of a graph depend on which thread came
- * first, so replicas no longer give equal approximate answers.
+ * <p>The builder remains responsible for opening, checkpointing and repairing graphs, and for logging warnings. With
+ * workers, a graph's edges depend on thread timing, so replicas may return different approximate results.
  */
 public final class IndexHelper implements Agent {
-    /** Fewer rows than this are left to the builder. */
+    /** Smaller backlogs are left to the builder. */
     private static final int LEAST_ROWS = 256;
 
     private static final int ROWS_A_TURN = 1;
@@ -28,8 +28,10 @@ public final class IndexHelper implements Agent {
     private VectorCollection[] seen = {};
 
     /**
-     * @param collections of the builder: another array after each change
-     * @param pace        as the builder's
+     * Creates a worker.
+     *
+     * @param collections supplies the builder's copy-on-write array of collections
+     * @param pace the builder's indexing policy
      */
     IndexHelper(Supplier<VectorCollection[]> collections, LinkingPace pace, int number) {
         this.collections = collections;
@@ -38,7 +40,7 @@ public final class IndexHelper implements Agent {
     }
 
     @Override
-    @SuppressWarnings({"ReferenceEquality", "ArrayEquals"}) // no array is changed
+    @SuppressWarnings({"ReferenceEquality", "ArrayEquals"}) // the array is copy-on-write
     public int doWork() {
         VectorCollection[] now = collections.get();
         if (now != seen) {
@@ -63,7 +65,7 @@ public final class IndexHelper implements Agent {
             }
             return helper.buildWork(ROWS_A_TURN);
         } catch (VectorsException e) {
-            // The builder meets the same, and says so or forgets the collection.
+            // The builder hits the same error, and either logs it or removes the collection.
             if (e.reason() == Reason.BUDGET_EXCEEDED
                     || e.reason() == Reason.DISK_FULL
                     || e.reason() == Reason.STORE_CLOSED) {

@@ -1,13 +1,13 @@
 package io.grape.vectors.collection;
 
-/** What a collection has of a graph. */
+/** State of a collection's graph index. */
 public enum IndexState {
-    /** None, and there will be none: it is switched off. */
+    /** Indexing is disabled. */
     OFF,
-    /** None yet: the rows are too few. */
+    /** The collection has too few rows to need a graph yet. */
     SMALL,
-    /** There is one, and it grows as rows arrive. */
+    /** The graph exists, and rows are inserted as they arrive. */
     BUILDING,
-    /** It stands still, because it would go beyond the budget or the disk; searches scan what it lacks. */
+    /** Indexing is suspended because the disk or the disk budget is full. Searches scan the unindexed rows. */
     NO_ROOM
 }

@@ -1,18 +1,19 @@
 package io.grape.vectors.collection;
 
 /**
- * Says whether the cores have something better to do than to link: asked before each turn, by the threads that link. Must not block.
+ * Decides whether indexing runs now or yields the CPU to other work. Called by the indexing threads on every duty
+ * cycle, so implementations must not block.
  */
 @FunctionalInterface
 public interface LinkingPace {
-    /** Links whatever waits at once. */
+    /** Never defers indexing. */
     LinkingPace AT_ONCE = (tailBytes, maxTailBytes) -> true;
 
     /**
-     * Returns whether rows of a collection may be linked now.
+     * Returns whether a collection's rows may be indexed now.
      *
-     * @param tailBytes    vectors that wait to be linked
-     * @param maxTailBytes of those the most there may be, beyond which the writer waits
+     * @param tailBytes size of the vectors waiting to be indexed
+     * @param maxTailBytes backlog size above which writes are delayed
      */
     boolean mayLink(long tailBytes, long maxTailBytes);
 }

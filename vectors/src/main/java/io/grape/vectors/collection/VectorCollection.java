@@ -19,18 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Points with search: a {@link PointStore}, and over it a graph that a builder links in the background.
+ * A searchable set of points: a {@link PointStore} and a graph index that is built in the background.
  *
- * <h2>What a search sees</h2>
+ * <h2>Visibility</h2>
  *
- * A point is found as soon as {@link #add} has returned, and no more as soon as {@link #remove} has: rows that are linked
- * are found through the graph, the tail of those that are not by comparing each. Only which of the linked rows an
- * approximate search finds is a matter of chance and beam; every score is exact, and no point comes twice.
+ * <p>Searches reflect {@link #add} and {@link #remove} as soon as the call returns. Indexed rows are found through
+ * the graph, and unindexed rows by scanning. The recall of an approximate search depends on {@code ef}, but scores
+ * are always exact and no point is returned twice.
  *
- * <h2>Threads</h2>
+ * <h2>Thread safety</h2>
  *
- * {@link #add}, {@link #remove}, {@link #checkpoint} and {@link #close} belong to the writer; {@link #buildWork} and {@link
- * #checkpointIndex} to the builder; searchers and readers each to a thread. The rest is for any.
+ * <p>{@link #add}, {@link #remove}, {@link #checkpoint} and {@link #close} must be called by the writer thread, and
+ * {@link #buildWork} and {@link #checkpointIndex} by the builder thread. Each searcher or reader is confined to one
+ * thread. Other public methods are thread-safe.
  */
 public final class VectorCollection implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(VectorCollection.class);
@@ -53,31 +54,31 @@ public final class VectorCollection implements AutoCloseable {
     }
 
     /**
-     * Opens the collection of a directory at its last checkpoint, or creates an empty one.
+     * Opens the collection at its last checkpoint, or creates an empty one.
      *
-     * @throws VectorsException as {@link PointStore#open(PointStoreConfig)}
+     * @throws VectorsException see {@link PointStore#open(PointStoreConfig)}
      */
     public static VectorCollection open(PointStoreConfig points, IndexConfig index) {
         return of(PointStore.open(points), index);
     }
 
     /**
-     * Opens the collection of a directory at an image that was forced; see {@link PointStore#open(PointStoreConfig,
-     * StoreManifest, Executor)}. The graph is as far as its own last checkpoint, and never further than the image.
+     * Opens the collection at a synced store image; see {@link PointStore#open(PointStoreConfig, StoreManifest,
+     * Executor)}. The graph is restored from its own last checkpoint and truncated to the rows in the image.
      *
-     * @param background makes the id map; it may be late
+     * @param background executor that builds the id map; it need not run the task promptly
      */
     public static VectorCollection open(
             PointStoreConfig points, IndexConfig index, StoreManifest image, Executor background) {
         return of(PointStore.open(points, image, background), index);
     }
 
-    /** The collection of points that are open already, and are closed with it. */
+    /** Wraps an open store. Closing the collection closes the store. */
     public static VectorCollection of(PointStore points, IndexConfig index) {
         return new VectorCollection(points, index).withKeptGraph();
     }
 
-    /** Searches need not wait for the builder where there is a graph already. */
+    /** Opens an existing graph eagerly, so that searches can use it before the builder first runs. */
     private VectorCollection withKeptGraph() {
         try {
             if (config.enabled() && VectorGraph.exists(store.directory())) {
@@ -90,7 +91,7 @@ public final class VectorCollection implements AutoCloseable {
         }
     }
 
-    /** On a full disk the builder tries again. */
+    /** Opens the graph. If the disk is full, the builder retries later. */
     private void openGraph() {
         try {
             beginGraph();
@@ -106,7 +107,7 @@ public final class VectorCollection implements AutoCloseable {
         return opened;
     }
 
-    /** Adds a point, or replaces the one with this id; see {@link PointStore#upsert}. Writer only. */
+    /** Inserts or replaces a point; see {@link PointStore#upsert}. Writer thread only. */
     @HotPath
     public void add(
             long idMost,
@@ -121,22 +122,25 @@ public final class VectorCollection implements AutoCloseable {
     }
 
     /**
-     * Removes a point; see {@link PointStore#delete}. Writer only.
+     * Removes a point; see {@link PointStore#delete}. Writer thread only.
      *
-     * @return whether there was one
+     * @return whether the point existed
      */
     @HotPath
     public boolean remove(long idMost, long idLeast, long version) {
         return store.delete(idMost, idLeast, version);
     }
 
-    /** Whether so many more points would stay within the budget, graph included; see {@link PointStore#admits}. */
+    /**
+     * Returns whether the additional points and their graph nodes fit in the disk budget; see
+     * {@link PointStore#admits}.
+     */
     @HotPath
     public boolean admits(long points, long payloadBytes) {
         return store.admits(points, payloadBytes);
     }
 
-    /** Rows that wait to be linked, and are scanned by every search meanwhile; 0 where there is no graph to be. */
+    /** Returns the number of rows waiting to be indexed, or 0 unless the state is {@link IndexState#BUILDING}. */
     @HotPath
     public long tailRows() {
         if (state != IndexState.BUILDING) {
@@ -147,8 +151,8 @@ public final class VectorCollection implements AutoCloseable {
     }
 
     /**
-     * Rows that searches compare one by one because there is no graph to find them through yet: {@link #tailRows}, and also those of a graph
-     * that has not been begun or has no room. 0 where there is no graph to be.
+     * Returns the number of rows that should be indexed but are not. Unlike {@link #tailRows}, this also counts rows
+     * while the graph is not yet created or is out of space. Returns 0 if the collection needs no graph.
      */
     public long unlinkedRows() {
         GraphIndexer linking = indexer;
@@ -159,7 +163,7 @@ public final class VectorCollection implements AutoCloseable {
         return config.enabled() && rows >= config.minRows() ? rows : 0;
     }
 
-    /** Whether the writer should wait until the builder has caught up. */
+    /** Returns whether the writer should wait for indexing to catch up. */
     @HotPath
     public boolean isTailFull() {
         return tailRows() > maxTailRows;
@@ -169,20 +173,20 @@ public final class VectorCollection implements AutoCloseable {
         return tailRows() > maxTailRows / 2;
     }
 
-    /** Rows that searches find through the graph; 0 while there is none. */
+    /** Returns the number of rows covered by the graph, or 0 if there is no graph. */
     @HotPath
     public long indexedRows() {
         GraphIndexer linking = indexer;
         return linking == null ? 0 : linking.indexed();
     }
 
-    /** Bytes of the vectors that wait to be linked; see {@link #tailRows}. */
+    /** Returns the size of the vectors waiting to be indexed; see {@link #tailRows}. */
     @HotPath
     public long tailBytes() {
         return tailRows() * DistanceKernel.strideBytes(store.shape().dimension());
     }
 
-    /** See {@link GraphIndexer#expectSearches}; nothing while there is no graph. */
+    /** Calls {@link GraphIndexer#expectSearches} if there is a graph. */
     void expectSearches() {
         GraphIndexer linking = indexer;
         if (linking != null) {
@@ -190,28 +194,28 @@ public final class VectorCollection implements AutoCloseable {
         }
     }
 
-    /** See {@link GraphIndexer#isReadyForSearches}; true where no graph grows. Builder only. */
+    /** Returns {@link GraphIndexer#isReadyForSearches}, or true if no graph is being built. Builder thread only. */
     boolean isReadyForSearches() {
         GraphIndexer linking = indexer;
         return linking == null || state != IndexState.BUILDING || linking.isReadyForSearches();
     }
 
-    /** Whether linking may go on; a collection that has no graph yet waits for nothing. */
+    /** Returns whether indexing may proceed. The policy applies only while a graph is being built. */
     boolean mayLink(LinkingPace pace) {
         return state != IndexState.BUILDING || pace.mayLink(tailBytes(), config.maxTailBytes());
     }
 
-    /** A search for one thread, to be used again and again; close it when done. */
+    /** Creates a reusable searcher for one thread. The caller must close it. */
     public Searcher newSearcher() {
         return store.newSearcher();
     }
 
-    /** The points alone. */
+    /** Returns the underlying point store. */
     public PointStore points() {
         return store;
     }
 
-    /** Numbers for operators; not a snapshot. */
+    /** Returns statistics for monitoring. The values are not read atomically. */
     public CollectionStats stats() {
         GraphIndexer linking = indexer;
         return new CollectionStats(
@@ -222,20 +226,21 @@ public final class VectorCollection implements AutoCloseable {
                 linking == null ? 0 : linking.nodes());
     }
 
-    /** Makes points and graph durable; see {@link PointStore#checkpoint}. Writer only. */
+    /** Makes the points and the graph durable; see {@link PointStore#checkpoint}. Writer thread only. */
     public void checkpoint(long position) {
         store.checkpoint(position);
     }
 
     /**
-     * Asks the builder to make the graph durable as it is by then, for an owner that checkpoints the points by their {@link
-     * PointStore#image}. The two need not match: what the graph lacks is linked again, what it has too much of is cut off.
+     * Requests an asynchronous graph checkpoint, for callers that checkpoint the points through
+     * {@link PointStore#image}. The two checkpoints need not match: recovery indexes missing rows and drops surplus
+     * nodes.
      */
     public void requestIndexCheckpoint() {
         checkpointWanted = true;
     }
 
-    /** Makes the graph durable if it may have changed since the last time. Builder only. */
+    /** Checkpoints the graph if it is dirty. Builder thread only. */
     public void checkpointIndex() {
         checkpointWanted = false;
         GraphIndexer linking = indexer;
@@ -244,7 +249,7 @@ public final class VectorCollection implements AutoCloseable {
         }
     }
 
-    /** Makes the graph durable if that was asked for, and nothing else. Builder only. Returns the work done. */
+    /** Checkpoints the graph if requested, and returns the work count. Builder thread only. */
     int checkpointWork() {
         if (!checkpointWanted) {
             return 0;
@@ -254,10 +259,10 @@ public final class VectorCollection implements AutoCloseable {
     }
 
     /**
-     * Links up to {@code limit} rows, or does as much of what else is due. Builder only.
+     * Indexes up to {@code limit} rows, or runs up to that many maintenance steps. Builder thread only.
      *
-     * @return work done; 0 when there is nothing to do, as while the graph has no room to grow
-     * @throws VectorsException STORE_CLOSED: forget it; IO_FAILED
+     * @return the work count; 0 if idle or out of space
+     * @throws VectorsException with {@code STORE_CLOSED} if the collection has been closed, or {@code IO_FAILED}
      */
     public int buildWork(int limit) {
         int checkpointed = checkpointWork();
@@ -284,9 +289,12 @@ public final class VectorCollection implements AutoCloseable {
         }
     }
 
-    /** Links a row of those that wait; during a {@link Flood} mostly just codes those that have arrived. Builder only. Returns the work done. */
+    /**
+     * Indexes one row and returns the work count. While the {@link Flood} pauses indexing, only quantizes new rows.
+     * Builder thread only.
+     */
     int linkUnlessFlooded(NanoClock clock) {
-        GraphIndexer linking = Objects.requireNonNull(indexer, "rows wait, so there is a graph");
+        GraphIndexer linking = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");
         long nowNs = clock.nanoTime();
         if (flood.isLookDue(nowNs)) {
             flood.look(store.rowCount(), linking.indexed(), linking.takeTailSearched() && !isTailHalfFull(), nowNs);
@@ -300,42 +308,46 @@ public final class VectorCollection implements AutoCloseable {
         return done;
     }
 
-    /** Says that the graph has no room, and throws whatever else is wrong. */
+    /** Suspends indexing if the error means that space ran out; otherwise rethrows it. */
     private void standStill(VectorsException e) {
         if (e.reason() != Reason.BUDGET_EXCEEDED && e.reason() != Reason.DISK_FULL) {
             throw e;
         }
         if (state != IndexState.NO_ROOM) {
-            LOGGER.warn("the graph does not grow directory={} text=\"{}\"", store.directory(), e.getMessage());
+            LOGGER.warn("Indexing suspended, out of space: directory={} reason=\"{}\"", store.directory(), e.getMessage());
             state = IndexState.NO_ROOM;
         }
     }
 
     /**
-     * What links beside {@link #buildWork} in one more thread, whose it is; only where rows wait.
+     * Creates an indexer for one additional thread, to run concurrently with {@link #buildWork}. Call only when there
+     * is a backlog.
      *
-     * @throws VectorsException STORE_CLOSED if there is no graph any more
+     * @throws VectorsException with {@code STORE_CLOSED} if no graph is open
      */
     GraphIndexer newHelper() {
         GraphIndexer first = indexer;
         if (first == null) {
-            throw new VectorsException(Reason.STORE_CLOSED, "no graph to help with in " + store.directory());
+            throw new VectorsException(Reason.STORE_CLOSED, "cannot create an index worker: no graph is open in " + store.directory());
         }
         return first.newHelper();
     }
 
-    /** Once when it fills, and again only after it was half empty. */
+    /** Warns once when the backlog fills, and not again until it has drained to half its limit. */
     private void sayIfTailIsFull() {
         if (!saidFull && isTailFull()) {
             saidFull = true;
-            LOGGER.warn("writes wait for the graph directory={} tail={} rows", store.directory(), tailRows());
+            LOGGER.warn("Indexing backlog full, delaying writes: directory={} unindexedRows={}", store.directory(), tailRows());
         } else if (saidFull && !isTailHalfFull()) {
             saidFull = false;
-            LOGGER.info("the graph has caught up directory={} tail={} rows", store.directory(), tailRows());
+            LOGGER.info("Indexing caught up: directory={} unindexedRows={}", store.directory(), tailRows());
         }
     }
 
-    /** Gives up what linking needs; the graph stays and is searched, and grows no more. Builder only, at its end. */
+    /**
+     * Releases the indexer's resources. The graph remains searchable but stops growing. Called by the builder thread
+     * when it is finished with the collection.
+     */
     void endBuilding() {
         GraphIndexer linking = indexer;
         if (linking != null) {
@@ -343,7 +355,7 @@ public final class VectorCollection implements AutoCloseable {
         }
     }
 
-    /** Unmaps the files once every search and the builder's turn have ended. Writer only; does not force. */
+    /** Waits for running searches and indexing work, then unmaps the files without syncing them. Writer thread only. */
     @Override
     public void close() {
         store.close();

@@ -1,8 +1,9 @@
 /**
- * A store of points and its graph as one thing, and the builder that keeps graphs up with their stores.
+ * Combines a point store with its graph index, and keeps the index up to date in the background.
  *
- * <p>{@link VectorCollection} is what an application embeds, and what the node holds for each collection; one {@link
- * IndexBuilder} thread serves all of them. Nothing here knows a network, a log or replication.
+ * <p>Start with {@link VectorCollection}, which a node or an embedding application holds for each collection. One
+ * {@link IndexBuilder} thread indexes all collections. This package does not depend on networking, the Raft log or
+ * replication.
  */
 @NullMarked
 package io.grape.vectors.collection;

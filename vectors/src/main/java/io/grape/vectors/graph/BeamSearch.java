@@ -6,22 +6,23 @@ import java.lang.foreign.Arena;
 import java.util.Arrays;
 
 /**
- * Best-first search through the graph by estimated distances: expands the nearest node of the beam not yet expanded,
- * until there is none, or none worth it.
+ * Best-first graph search over quantized distances. The beam holds the {@code ef} nearest candidates. The search
+ * expands the nearest unexpanded candidate until none remains or it terminates early. Each node is scored at most
+ * once.
  *
- * <p>Each node is scored once. Owned by one thread, which must be pinned while it runs (a linker needs no pin).
- * Allocates only when graph or beam have grown.
+ * <p>Not thread-safe. A searching thread must hold a reader pin; an inserter needs no extra pin. Allocates only when
+ * the graph or {@code ef} has grown.
  */
 final class BeamSearch implements AutoCloseable {
     private static final int DEGREE = NodeLayout.DEGREE;
-    /** No node is passed over. */
+    /** Argument to {@link #run} that excludes no node. */
     static final int ALL = -1;
 
     private static final int EXPANDED = 1;
-    /** Places of the beam that are looked at for the next node to expand. */
+    /** Number of beam positions examined to predict the next node to expand. */
     private static final int PLACES_AHEAD = 4;
 
-    /** Standard errors by which the estimate of a node that is not near exceeds a distance. */
+    /** A node is pruned if its estimate exceeds the threshold by this many standard errors. */
     private static final float ERRORS = 2.5f;
 
     private final NodeFiles nodes;
@@ -39,8 +40,8 @@ final class BeamSearch implements AutoCloseable {
     private int[] touched = new int[1 << 12];
     private int touchedCount;
     /**
-     * Estimate, node and whether it is expanded, in one number that sorts by the estimate. Of equal ones the newest
-     * node comes first: among many equal vectors that leads to the lists that have room.
+     * Sorted candidates, each packing the estimate, the node and the expanded flag. Ties favor the newest node, which
+     * among many duplicate vectors leads to neighbor lists with free slots.
      */
     private long[] beam = {};
 
@@ -50,12 +51,17 @@ final class BeamSearch implements AutoCloseable {
     private int anchor = 1;
     private int least = 1;
     private float factor = Float.POSITIVE_INFINITY;
-    /** All places before it are expanded. */
+    /** All beam positions before this index are expanded. */
     private int cursor;
 
     private int ahead;
 
-    /** @param byProducts whether an estimate is a negated inner product with an {@linkplain RowVectors#areInverted inverted} row, and no distance */
+    /**
+     * Creates a search over the given nodes.
+     *
+     * @param byProducts whether rows are {@linkplain RowVectors#areInverted inverted} and estimates are negated inner
+     *     products instead of distances
+     */
     BeamSearch(NodeFiles nodes, boolean byProducts) {
         this.nodes = nodes;
         this.byProducts = byProducts;
@@ -63,12 +69,12 @@ final class BeamSearch implements AutoCloseable {
         this.vector = new float[nodes.layout().paddedDimension()];
     }
 
-    /** Scratch of the padded dimension: fill it with the vector and zeros, then call {@link #prepare}. */
+    /** Returns the query buffer. Fill it with the zero-padded vector, then call {@link #prepare}. */
     float[] vector() {
         return vector;
     }
 
-    /** Makes what {@link #vector} holds the query, after moving it into the graph's space. */
+    /** Transforms {@link #vector} in place and sets it as the query. */
     @HotPath
     void prepare(QuerySpace space) {
         space.enter(vector);
@@ -76,27 +82,27 @@ final class BeamSearch implements AutoCloseable {
     }
 
     /**
-     * Has the next searches end where the next node is so far away that nothing near is expected behind it: farther than the n-th
-     * nearest by a factor (distance-adaptive beam search; Al-Jazzazi et al., arXiv 2505.15636). Where the neighbours of a query lie close together
-     * compared to what else there is, that is soon.
+     * Makes subsequent searches stop once the next candidate is farther than the n-th nearest by a given factor
+     * (distance-adaptive beam search; Al-Jazzazi et al., arXiv 2505.15636). Queries whose neighbors are tightly
+     * clustered stop soonest.
      *
-     * @param place n
+     * @param place n, the rank of the reference candidate
      */
     @HotPath
     void lookUpTo(int place, int width, DistanceGrowth growth) {
         anchor = place;
-        // Products do not grow as distances do.
+        // The distance growth model does not apply to inner products.
         least = byProducts ? width : DistanceGrowth.least(width, place);
         factor = growth.factor(width, place);
     }
 
     /**
-     * Searches.
+     * Runs the search. Read the results, nearest first by estimate, with {@link #node}.
      *
-     * @param bound nodes from this number on are ignored
-     * @param width how many nodes the beam holds
-     * @param without a node that is passed over as if it were not there, or {@link #ALL}
-     * @return nodes found, nearest first by their estimates; see {@link #node}
+     * @param bound exclusive upper bound on the node ids to visit
+     * @param width capacity of the beam
+     * @param without node to skip, or {@link #ALL}
+     * @return the number of results
      */
     @HotPath
     int run(EntryPoints entries, int bound, int width, int without) {
@@ -108,7 +114,7 @@ final class BeamSearch implements AutoCloseable {
             visited[without >>> 6] = 1L << without;
             touched[touchedCount++] = without;
         }
-        // The group of a far cluster is that of the nearest head, which need not be one with a large product.
+        // Entries are grouped by distance, so the best entry by inner product may belong to a head that scores poorly.
         EntryGroups groups = byProducts ? null : entries.groups();
         if (groups == null) {
             enterAll(entries);
@@ -140,21 +146,21 @@ final class BeamSearch implements AutoCloseable {
         return beamCount;
     }
 
-    /** Estimates that do not differ by more than they err say nothing. */
+    /** Tests the early termination condition, ignoring differences within the quantization error. */
     @HotPath
     private boolean isFar(float estimate, float near) {
         return estimate > near * factor && estimate > near + scan.error();
     }
 
-    /** Whether the last search ended before every node of the beam was expanded. */
+    /** Returns whether the last search stopped before expanding the whole beam. */
     @HotPath
     boolean endedEarly() {
         return cursor < beamCount;
     }
 
     /**
-     * Offers all entries: those far away cost a comparison, and what no edge leads to from the nearest one, as may happen
-     * among clusters, is found from another.
+     * Offers every entry point to the beam. Each costs one comparison, and together they reach clusters that are not
+     * connected to the nearest entry point.
      */
     @HotPath
     private void enterAll(EntryPoints entries) {
@@ -169,7 +175,7 @@ final class BeamSearch implements AutoCloseable {
         }
     }
 
-    /** Offers the entries of the groups whose heads are nearest. */
+    /** Offers the group heads, then the members of the nearest groups. */
     @HotPath
     private void enterNearest(EntryGroups groups) {
         int heads = 0;
@@ -212,7 +218,7 @@ final class BeamSearch implements AutoCloseable {
         return size;
     }
 
-    /** Makes an entry a candidate unless it was met, or is not to be seen. */
+    /** Appends a node to the candidates unless it is visited or out of bounds. Returns the new candidate count. */
     @HotPath
     private int gather(int node, int gathered) {
         if (node >= searchBound) {
@@ -228,7 +234,10 @@ final class BeamSearch implements AutoCloseable {
         return gathered + 1;
     }
 
-    /** Puts candidates into the beam that are near enough; returns the first place taken, or the width. */
+    /**
+     * Scores the candidates and inserts the competitive ones. Returns the lowest insertion position, or {@code ef} if
+     * none was inserted.
+     */
     @HotPath
     private int offerAll(int gathered, int width) {
         int count = scan.scan(candidates, gathered, threshold(width), estimates);
@@ -240,7 +249,7 @@ final class BeamSearch implements AutoCloseable {
         return first;
     }
 
-    /** See {@link GraphSearcher#keepNear}; the beam stays as it is. */
+    /** Implements {@link GraphSearcher#keepNear}. Does not modify the beam. */
     @HotPath
     int keepNear(int[] some, int count, float threshold) {
         int kept = 0;
@@ -250,22 +259,22 @@ final class BeamSearch implements AutoCloseable {
             int left = scan.scan(candidates, gathered, threshold, estimates);
             for (int i = 0; i < left; i++) {
                 some[kept] = candidates[i];
-                // What cannot be compared is kept.
+                // A NaN estimate is retained.
                 kept += estimates[i] - ERRORS * scan.error(i) > threshold ? 0 : 1;
             }
         }
         return kept;
     }
 
-    /** What a node must be nearer than to enter the beam. */
+    /** Returns the distance that a node must beat to enter the beam. */
     @HotPath
     private float threshold(int width) {
         return beamCount == width ? estimate(width - 1) : Float.POSITIVE_INFINITY;
     }
 
     /**
-     * Reads the list of the node that comes next unless a nearer one is found now, so that it is fetched beside the codes of the
-     * candidates.
+     * Prefetches the neighbor list of the node most likely to be expanded next, so that the load overlaps with
+     * loading the candidates' codes.
      */
     @HotPath
     private void readAhead(int place) {
@@ -285,7 +294,7 @@ final class BeamSearch implements AutoCloseable {
                 + AddressSpace.ALL.get(NodeFiles.INT, links + NodeLayout.LINE_BYTES);
     }
 
-    /** Gathers the neighbours that were not met yet. */
+    /** Collects the unvisited neighbors of a node as candidates, and returns their count. */
     @HotPath
     private int collect(int node, int bound) {
         if (touchedCount + DEGREE > touched.length) {
@@ -295,7 +304,7 @@ final class BeamSearch implements AutoCloseable {
         int count = 0;
         for (int slot = 0; slot < DEGREE; slot++) {
             int neighbour = slots[slot] - 1;
-            // An empty slot is -1, which is no unsigned number below the bound.
+            // An empty slot is -1, which fails the unsigned comparison.
             if (Integer.compareUnsigned(neighbour, bound) < 0) {
                 long word = visited[neighbour >>> 6];
                 visited[neighbour >>> 6] = word | 1L << neighbour;
@@ -308,7 +317,7 @@ final class BeamSearch implements AutoCloseable {
         return count;
     }
 
-    /** Puts a node into the beam by its estimate; returns its place, or the width if it found none. */
+    /** Inserts a node in sorted order. Returns its position, or {@code ef} if it is not competitive. */
     @HotPath
     private int offer(int node, float estimate, int width) {
         int bits = Float.floatToRawIntBits(byProducts ? estimate : Math.max(0, estimate));
@@ -316,7 +325,7 @@ final class BeamSearch implements AutoCloseable {
         if (beamCount == width && key >= beam[width - 1]) {
             return width;
         }
-        // Halves without a branch that depends on what is found: it would be mispredicted every other time.
+        // Branchless binary search: a data-dependent branch would be mispredicted half the time.
         int low = 0;
         for (int length = beamCount; length > 0; ) {
             int step = (length + 1) >>> 1;
@@ -329,7 +338,7 @@ final class BeamSearch implements AutoCloseable {
         return low;
     }
 
-    /** Turns the bits of a float into a number that sorts as the float does, and back. */
+    /** Converts float bits to an int with the same sort order. The conversion is its own inverse. */
     @HotPath
     private static int sortable(int bits) {
         return bits ^ (bits >> (Integer.SIZE - 1) >>> 1);
@@ -354,25 +363,25 @@ final class BeamSearch implements AutoCloseable {
         touched = Arrays.copyOf(touched, 2 * touched.length);
     }
 
-    /** Nodes that the last search found. */
+    /** Returns the number of results of the last search. */
     @HotPath
     int found() {
         return beamCount;
     }
 
-    /** Node {@code i} of the beam. */
+    /** Returns the node at beam position {@code i}. */
     @HotPath
     int node(int i) {
         return Integer.MAX_VALUE - ((int) beam[i] >>> 1);
     }
 
-    /** Its estimated squared distance. */
+    /** Returns the estimated squared distance at beam position {@code i}. */
     @HotPath
     float estimate(int i) {
         return Float.intBitsToFloat(sortable((int) (beam[i] >>> 32)));
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
     int ahead() {
         return ahead;
     }

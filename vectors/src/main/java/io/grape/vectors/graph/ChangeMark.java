@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Says on disk that lists may have changed since the last checkpoint: an empty file, which is durable before the first of them does.
+ * An empty marker file indicating that neighbor lists may have changed since the last checkpoint. It is made durable
+ * before the first change.
  *
- * <p>Lists are changed in place, so after a death they are as they were then, or, where the machine died, older in places; the checkpoint
- * tells nothing of that. Where the file is missing they are what the checkpoint saw. Any thread.
+ * <p>Lists are updated in place, so after a crash they can be newer than the checkpoint, and after a power failure
+ * they can be a mix of old and new pages. If the marker is absent, the lists match the checkpoint. Thread-safe.
  */
 final class ChangeMark {
     static final String NAME = "graph.changed";
@@ -28,16 +29,17 @@ final class ChangeMark {
         this.file = directory.resolve(NAME);
     }
 
-    /** Whether an earlier process left it; it stays then until a checkpoint. */
+    /** Returns whether a previous process left the marker. If so, it remains until the next checkpoint. */
     synchronized boolean restore() {
         set = Files.exists(file);
         return set;
     }
 
     /**
-     * Somebody is about to change lists, and will call {@link #end}.
+     * Marks the graph dirty before an update. Must be paired with {@link #end}.
      *
-     * @throws VectorsException DISK_FULL, IO_FAILED; no list may be changed then, nor {@link #end} called
+     * @throws VectorsException with {@code DISK_FULL} or {@code IO_FAILED}, in which case the caller must neither
+     *     modify a list nor call {@link #end}
      */
     synchronized void begin() {
         if (!set) {
@@ -48,7 +50,7 @@ final class ChangeMark {
         atWork++;
     }
 
-    /** Ends what {@link #begin} began. */
+    /** Ends an update started by {@link #begin}. */
     synchronized void end() {
         atWork--;
     }
@@ -58,24 +60,25 @@ final class ChangeMark {
             Files.newByteChannel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .close();
         } catch (IOException e) {
-            throw new VectorsException(Reason.DISK_FULL, "cannot create " + file + ": disk full?", e);
+            throw new VectorsException(Reason.DISK_FULL, "cannot create " + file + "; the disk may be full", e);
         }
         try {
             DurableFile.forceDirectory(directory);
         } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot force " + directory, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot sync directory " + directory, e);
         }
     }
 
-    /** A checkpoint begins, of the lists as they are. */
+    /** Records the start of a checkpoint. Updates still in progress keep the graph dirty. */
     synchronized void cut() {
         changed = atWork > 0;
     }
 
     /**
-     * The checkpoint is durable: if no list has changed since it began, there is nothing to say. That the file is gone need not be durable.
+     * Deletes the marker if no list has changed since the now durable checkpoint started. The deletion need not be
+     * synced.
      *
-     * @throws VectorsException IO_FAILED
+     * @throws VectorsException with {@code IO_FAILED} if the file cannot be deleted
      */
     synchronized void reached() {
         if (set && !changed) {
@@ -88,7 +91,7 @@ final class ChangeMark {
         }
     }
 
-    /** Whether it is on disk. */
+    /** Returns whether the marker file exists. */
     synchronized boolean isSet() {
         return set;
     }

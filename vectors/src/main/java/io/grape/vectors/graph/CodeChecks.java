@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C of the codes, for each {@value #MOST_NODES} nodes or the last few. A code never changes once it is linked, and can be made again
- * from its row: what does not match is. Any thread.
+ * Computes CRC32C checksums of the quantized codes, in chunks of up to {@value #MOST_NODES} nodes. A code is
+ * immutable once its node is inserted, and a corrupt code can be recomputed from its row. Thread-safe.
  */
 final class CodeChecks {
     private static final int MOST_NODES = 1 << 10;
 
     private final NodeFiles nodes;
     private final int chunkNodes;
-    /** Of whole chunks, as far as they were needed; below {@link #known}. */
+    /** Lazily computed checksums of full chunks; the first {@link #known} are valid. */
     private int[] whole = new int[16];
 
     private int known;
@@ -26,18 +26,18 @@ final class CodeChecks {
         return Math.min(MOST_NODES, nodesPerFile);
     }
 
-    /** Checks that so many nodes have. */
+    /** Returns the number of chunks needed for {@code nodeCount} nodes. */
     static int count(int nodeCount, int nodesPerFile) {
         int size = chunkNodes(nodesPerFile);
         return (nodeCount + size - 1) / size;
     }
 
-    /** Nodes of a chunk. */
+    /** Returns the number of nodes per chunk. */
     int chunkNodes() {
         return chunkNodes;
     }
 
-    /** Returns the checks of the codes of nodes below {@code count}, which are linked. */
+    /** Returns the checksums covering the first {@code count} nodes, which must already be indexed. */
     synchronized int[] upTo(int count) {
         while (known < count / chunkNodes) {
             if (known == whole.length) {
@@ -54,7 +54,7 @@ final class CodeChecks {
         return checks;
     }
 
-    /** Whether the codes of some nodes, all of one chunk, are what a check was of. */
+    /** Returns whether a range of codes within one chunk has the given checksum. */
     boolean matches(int first, int count, int check) {
         return crc(first, count) == check;
     }

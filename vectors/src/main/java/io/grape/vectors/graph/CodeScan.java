@@ -10,12 +10,15 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Estimates squared distances of nodes to a query from their 4-bit codes, or negated inner products with the rows that the codes are the
- * {@linkplain RowVectors#areInverted mirror images} of.
+ * Estimates squared distances between a query and nodes from their 4-bit codes. For
+ * {@linkplain RowVectors#areInverted inverted} rows, estimates the negated inner product with the original vector
+ * instead.
  *
- * <p>The query is rounded to {@value #QUERY_LEVELS} steps to either side; its error is a tenth of the code's. A product
- * of levels is below 2^11, so 16-bit lanes hold the sum of eight. What lies
- * behind the levels of a code is multiplied by zero. Owned by one thread, which is pinned; {@link #prepare} fixes the query.
+ * <p>The query is quantized to {@value #QUERY_LEVELS} levels on each side of zero, which adds about a tenth of the
+ * code's error. Each product of levels is below 2^11, so a 16-bit lane can accumulate eight. Bytes read past the end
+ * of the 4-bit code have zero weight.
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin and call {@link #prepare} before scoring.
  */
 final class CodeScan {
     private static final int STEP = Kernels.vectorBytes();
@@ -31,14 +34,14 @@ final class CodeScan {
     private final int factorOffset;
     private final int normOffset;
     private final int levelOffset;
-    /** Bytes that are read of every candidate. */
+    /** Number of leading code bytes prefetched for every candidate. */
     private final int headBytes;
 
     private final int vectors;
     private final int words;
     private final MemorySegment weights;
     private final int[] rounded;
-    /** Of the words shifted to each nibble, as {@link CodeSums} wants them. */
+    /** Weights for a code word shifted to each nibble, in the form that {@link CodeSums} requires. */
     private final short[] shiftedWeights;
 
     private final short[] codeWords;
@@ -60,12 +63,12 @@ final class CodeScan {
         this.normOffset = layout.normOffset();
         this.levelOffset = layout.levelOffset();
         this.byProducts = byProducts;
-        // What signs say is a bound of a distance.
+        // Binary codes bound distances only, not inner products.
         this.hasSigns = layout.hasSigns() && !byProducts;
         this.headBytes = hasSigns ? layout.levelOffset() : layout.codeStride();
         this.words = layout.words();
         this.vectors = (words + LANES - 1) / LANES;
-        // The four nibbles of a word have their weights in four vectors behind each other.
+        // The weights for the four nibbles of a word are stored in four consecutive SIMD vectors.
         this.weights = arena.allocate((long) NIBBLES * vectors * STEP, 64);
         this.rounded = new int[layout.paddedDimension()];
         this.shiftedWeights = new short[layout.paddedDimension()];
@@ -74,7 +77,7 @@ final class CodeScan {
         this.signs = new SignScan(layout, arena);
     }
 
-    /** Four sums that need not wait for each other; a padded vector has a multiple of four components. */
+    /** Uses four independent accumulators. The padded dimension is a multiple of four. */
     @HotPath
     private static float squared(float[] query) {
         float sum0 = 0;
@@ -90,7 +93,7 @@ final class CodeScan {
         return (sum0 + sum1) + (sum2 + sum3);
     }
 
-    /** Fixes a rotated, centred query. */
+    /** Sets the query, which must already be rotated and centered. */
     @HotPath
     void prepare(float[] query) {
         float largest = 0;
@@ -121,15 +124,15 @@ final class CodeScan {
     }
 
     /**
-     * Estimates the distances of nodes; a little below zero is possible near the query.
+     * Estimates the distances of a batch of nodes. Estimates can be slightly negative near the query.
      *
-     * <p>The first lines of all codes are read before the first is used: the machine fetches them side by side, while distances come
-     * one after another. Of long codes, those whose signs say that they are not nearer than the threshold are left out.
+     * <p>All codes are prefetched before scoring so that their cache misses overlap. If binary codes are present,
+     * candidates whose lower bound reaches the threshold are pruned first.
      *
-     * @param candidates at most {@link NodeLayout#DEGREE}; those that are estimated are moved to the front
-     * @param threshold infinite to have all estimated
-     * @param estimates takes one for each candidate that is left
-     * @return how many are left
+     * @param candidates at most {@link NodeLayout#DEGREE} nodes; the scored ones are moved to the front
+     * @param threshold pruning distance, or infinity to score every candidate
+     * @param estimates receives one estimate per scored candidate
+     * @return the number of scored candidates
      */
     @HotPath
     int scan(int[] candidates, int count, float threshold, float[] estimates) {
@@ -154,7 +157,7 @@ final class CodeScan {
         return left;
     }
 
-    /** The same sums, word by word: for the time in which there are no vectors. */
+    /** Scalar fallback, used while SIMD is not enabled. */
     @HotPath
     private void sumWords(int count) {
         short[] read = codeWords;
@@ -181,20 +184,20 @@ final class CodeScan {
                 - 2 * AddressSpace.ALL.get(FLOAT, code + factorOffset) * product;
     }
 
-    /** A row is its mirror image over the squared length of that. */
+    /** Undoes the inversion: the original vector is the inverted vector divided by its squared norm. */
     @HotPath
     private float negatedProduct(long code, int sum) {
         float ofImage = AddressSpace.ALL.get(FLOAT, code + factorOffset) * (step * (sum - middle));
         return -ofImage / Math.max(Float.MIN_NORMAL, AddressSpace.ALL.get(FLOAT, code + normOffset));
     }
 
-    /** Twice the standard error of an estimate near the query. */
+    /** Returns twice the standard error of an estimate near the query. */
     @HotPath
     float error() {
         return errorOfUnit * squaredLength;
     }
 
-    /** The standard error of estimate {@code i} of the last {@link #scan}. */
+    /** Returns the standard error of estimate {@code i} from the last call to {@link #scan}. */
     @HotPath
     float error(int i) {
         return errorOfUnit
@@ -202,7 +205,7 @@ final class CodeScan {
                 * (float) Math.sqrt((double) squaredLength * AddressSpace.ALL.get(FLOAT, addresses[i] + normOffset));
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
     long touched() {
         return touched + signs.touched();
     }

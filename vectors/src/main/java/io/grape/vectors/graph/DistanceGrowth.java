@@ -3,15 +3,17 @@ package io.grape.vectors.graph;
 import io.grape.platform.HotPath;
 
 /**
- * How distances grow with the rank: the squared distance of the r-th neighbour is about that of the n-th times {@code (r / n)^e}, and
- * e, which is two over the intrinsic dimension of the data (Levina and Bickel, NIPS 2004), is what is kept here as a mean over the
- * rows that were linked. Updated under the graph's lock; any thread reads.
+ * Models how neighbor distance grows with rank, for early termination of searches.
+ *
+ * <p>The squared distance of the r-th neighbor is about {@code (r / n)^e} times that of the n-th, where e is 2
+ * divided by the intrinsic dimension of the data (Levina and Bickel, NIPS 2004). This class averages e over the
+ * inserted rows. It is updated under the graph's lock and may be read by any thread.
  */
 final class DistanceGrowth {
-    /** Fewer samples say nothing. */
+    /** Minimum number of samples for a usable estimate. */
     private static final long LEAST_SAMPLES = 64;
 
-    /** Ranks that are compared. */
+    /** Rank whose distance is compared with that of the last result. */
     private static final int NEAR = 10;
 
     private static final int LEAST_DIVISOR = 4;
@@ -21,10 +23,10 @@ final class DistanceGrowth {
     private long samples;
     private volatile float exponent;
 
-    /** What a sample is if it tells nothing. */
+    /** Indicates that a search yielded no usable sample. */
     static final double NO_SAMPLE = Double.NaN;
 
-    /** The exponent that a sorted beam shows, or {@link #NO_SAMPLE}. */
+    /** Returns the exponent observed in a search's results, or {@link #NO_SAMPLE}. */
     @HotPath
     static double sample(BeamSearch search, int found) {
         if (found <= 2 * NEAR) {
@@ -46,7 +48,7 @@ final class DistanceGrowth {
         }
     }
 
-    /** Takes over what a checkpoint kept. */
+    /** Restores the state saved in a checkpoint. */
     void restore(double keptSum, long keptSamples) {
         sum = keptSum;
         samples = keptSamples;
@@ -65,21 +67,24 @@ final class DistanceGrowth {
         return samples;
     }
 
-    /** The rank from whose distance on it is told how far a search looks: the last that is needed, but no rank that says little. */
+    /**
+     * Returns the rank whose distance determines the termination cutoff: {@code k}, raised to a minimum because the
+     * first few ranks are noisy.
+     */
     @HotPath
     static int anchor(int nearest) {
         return Math.max(nearest, NEAR);
     }
 
-    /** Nodes that a search expands in any case. */
+    /** Returns the number of nodes that a search must expand before it can terminate early. */
     @HotPath
     static int least(int beam, int anchor) {
         return Math.max(anchor, beam / LEAST_DIVISOR);
     }
 
     /**
-     * How much farther than the anchor a search looks, which is as far as {@value #SHARE} of the beam reaches on average: a factor of
-     * squared distances, infinite while that is not known.
+     * Returns the cutoff as a multiple of the anchor's squared distance, chosen so that an average search expands
+     * {@value #SHARE} of its beam. Returns infinity until there are enough samples.
      */
     @HotPath
     float factor(int beam, int anchor) {

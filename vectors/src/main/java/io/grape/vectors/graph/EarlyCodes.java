@@ -5,10 +5,11 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 
 /**
- * Writes the codes of nodes long before they are linked, so that searches can estimate how far a waiting row is from one cache line.
+ * Writes the quantized codes of rows before they are inserted into the graph, so that searches can score unindexed
+ * rows cheaply.
  *
- * <p>A code depends on nothing but its row: the linker writes the same bytes again, and a search that reads them meanwhile sees no
- * difference. Thread: the builder's, pinned.
+ * <p>Encoding is deterministic, so the inserter later rewrites identical bytes and concurrent searches are
+ * unaffected. Used only by the builder thread, which must hold a reader pin.
  */
 public final class EarlyCodes {
     private final VectorGraph graph;
@@ -22,9 +23,9 @@ public final class EarlyCodes {
     }
 
     /**
-     * Makes room for the codes of the nodes below a number.
+     * Allocates space for the codes of all nodes below {@code end}.
      *
-     * @return false if the budget or the disk has none, which the linker reports when it gets there
+     * @return false if the disk or the budget is full; the inserter reports the error when it reaches that node
      */
     public boolean reserve(int end) {
         try {
@@ -43,9 +44,9 @@ public final class EarlyCodes {
     }
 
     /**
-     * Writes the code of a node that has room.
+     * Writes the code of a node whose space has been reserved.
      *
-     * @param vector its row, in the space of the codes
+     * @param vector the row's vector, rotated and centered
      */
     @HotPath
     public void write(int node, float[] vector) {

@@ -4,12 +4,14 @@ import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /**
- * Chooses edges of a node: near nodes that lie in different directions.
+ * Selects a diverse set of near neighbors for a base node.
  *
- * <p>Nearest first, a candidate is dropped if a chosen one is nearer to it than the node is: RobustPrune (DiskANN,
- * section 2.3) with alpha 1, which is the heuristic of HNSW (Malkov and Yashunin, Algorithm 4). A larger alpha was
- * measured to cost recall at a fixed degree. Of vectors equal to the node's own one is chosen, and what is as far from
- * that one as from the node is not dropped for it, so that every copy has ways out. One thread, which is pinned.
+ * <p>Candidates are considered nearest first, and a candidate is pruned if it is closer to a selected neighbor than
+ * to the base node. This is the HNSW heuristic (Malkov and Yashunin, Algorithm 4), or RobustPrune with alpha 1
+ * (DiskANN, section 2.3). Only one duplicate of the base vector counts as diverse, and ties do not prune, so every
+ * duplicate keeps edges to other vectors.
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin.
  */
 final class EdgeSelection {
     /** Ciura, "Best increments for the average case of Shellsort", 2001. */
@@ -20,7 +22,7 @@ final class EdgeSelection {
     private long ownAddress;
     private float ownScale;
     private int[] nodes = new int[64];
-    /** Where the candidates' vectors are, as looking that up takes as long as comparing them. */
+    /** Cached vector addresses of the candidates; a lookup costs as much as a distance computation. */
     private long[] addresses = new long[64];
 
     private float[] scales = new float[64];
@@ -29,7 +31,7 @@ final class EdgeSelection {
     private final int[] chosen = new int[NodeLayout.DEGREE];
     private final int[] chosenCandidates = new int[NodeLayout.DEGREE];
     private int chosenCount;
-    /** Of those chosen, how many are diverse. */
+    /** Number of selected neighbors that passed the diversity check. */
     private int diverseCount;
 
     EdgeSelection(RowVectors rows) {
@@ -37,7 +39,7 @@ final class EdgeSelection {
         this.strideBytes = rows.strideBytes();
     }
 
-    /** Forgets all candidates, and takes the node whose edges are to be chosen. */
+    /** Clears the candidates and sets the base node. */
     @HotPath
     void begin(int node) {
         count = 0;
@@ -47,7 +49,7 @@ final class EdgeSelection {
         ownScale = rows.scale(node);
     }
 
-    /** Adds a candidate, which must be none of those before, nor the node. */
+    /** Adds a candidate, which must differ from the base node and from all earlier candidates. */
     @HotPath
     void add(int node) {
         if (count == nodes.length) {
@@ -56,20 +58,20 @@ final class EdgeSelection {
         long address = rows.address(node);
         float scale = rows.scale(node);
         float distance = RowDistance.squared(ownAddress, ownScale, address, scale, strideBytes);
-        // Non-negative floats sort as their bits do.
+        // Non-negative floats have the same order as their bit patterns.
         order[count] = (long) Float.floatToRawIntBits(distance) << 32 | count;
         nodes[count] = node;
         addresses[count] = address;
         scales[count++] = scale;
     }
 
-    /** Candidate {@code i}, in the order of adding. */
+    /** Returns candidate {@code i} in insertion order. */
     @HotPath
     int candidate(int i) {
         return nodes[i];
     }
 
-    /** Candidates added. */
+    /** Returns the number of candidates. */
     int count() {
         return count;
     }
@@ -84,7 +86,7 @@ final class EdgeSelection {
         return false;
     }
 
-    /** Chooses at most {@link NodeLayout#DEGREE} of the candidates. */
+    /** Selects up to {@link NodeLayout#DEGREE} diverse candidates. */
     @HotPath
     void select() {
         sortByDistance();
@@ -100,7 +102,7 @@ final class EdgeSelection {
         diverseCount = chosenCount;
     }
 
-    /** Shell's sort; that of the JDK makes small arrays from some dozen elements on. */
+    /** Uses Shellsort because the JDK's sort can allocate for more than a few dozen elements. */
     @HotPath
     private void sortByDistance() {
         for (int gap : GAPS) {
@@ -116,7 +118,10 @@ final class EdgeSelection {
         }
     }
 
-    /** Behind {@link #select}: has the nearest of those that were dropped take what places are left. */
+    /**
+     * Fills the remaining slots with the nearest pruned candidates ({@code keepPrunedConnections} in HNSW). Call
+     * after {@link #select}.
+     */
     @HotPath
     void fill() {
         int next = 0;
@@ -156,13 +161,13 @@ final class EdgeSelection {
         return chosenCount;
     }
 
-    /** Of those chosen, how many lie in different directions: they come first. */
+    /** Returns the number of diverse neighbors, which come first in the selection. */
     @HotPath
     int diverseCount() {
         return diverseCount;
     }
 
-    /** Chosen node {@code i}, nearest first. */
+    /** Returns selected neighbor {@code i}. The diverse and the pruned neighbors are each ordered nearest first. */
     @HotPath
     int chosen(int i) {
         return chosen[i];
@@ -178,7 +183,7 @@ final class EdgeSelection {
         return false;
     }
 
-    /** Takes a node in although it is not diverse, if there is room. */
+    /** Selects a node regardless of diversity. Returns false if the selection is full. */
     @HotPath
     boolean force(int node) {
         if (chosenCount == NodeLayout.DEGREE) {
@@ -188,7 +193,7 @@ final class EdgeSelection {
         return true;
     }
 
-    /** Puts a node in the place of chosen {@code i}. */
+    /** Replaces selected neighbor {@code i}. */
     @HotPath
     void replace(int i, int node) {
         chosen[i] = node;

@@ -4,10 +4,12 @@ import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Changes lists of edges, and never takes the last edge that leads to a node.
+ * Updates neighbor lists while preserving the last incoming edge of each node.
  *
- * <p>Without that rule nodes fall out of reach: equal vectors, of which a list keeps one, and outliers, which nobody's
- * nearest are. One thread each; several may be at work.
+ * <p>Without this rule, pruning would disconnect duplicate vectors and outliers. An edge that failed the diversity
+ * check is marked evictable and may be replaced by any new edge.
+ *
+ * <p>Each instance is confined to one thread. Several instances may update a graph concurrently.
  */
 final class EdgeWriter {
     private static final int DEGREE = NodeLayout.DEGREE;
@@ -25,7 +27,7 @@ final class EdgeWriter {
         this.selection = new EdgeSelection(rows);
     }
 
-    /** Gives a new node its edges, nearest first. */
+    /** Writes the neighbor list of a new node. */
     @HotPath
     void writeNew(int node, EdgeSelection edges) {
         MemorySegment memory = nodes.memoriesAcquire()[nodes.file(node)];
@@ -46,10 +48,10 @@ final class EdgeWriter {
     }
 
     /**
-     * Adds an edge to a list; a full one gives up a spare edge for it, or is chosen anew if it has none.
+     * Adds an edge. If the list is full, replaces an evictable edge, or prunes the list if there is none.
      *
-     * @param must whether the edge has to be taken even if others are better
-     * @return whether the list has the edge now
+     * @param must whether to add the edge even if it fails the diversity check
+     * @return whether the list now contains the edge
      */
     @HotPath
     boolean add(int from, int to, boolean must) {
@@ -63,7 +65,7 @@ final class EdgeWriter {
         }
     }
 
-    /** Adds an edge if the list has a free slot or a spare edge; returns whether it has the edge now. */
+    /** Adds an edge if the list has a free slot or an evictable edge. Returns whether the list now contains it. */
     @HotPath
     boolean addIfRoom(int from, int to) {
         locks.lock(from);
@@ -74,7 +76,7 @@ final class EdgeWriter {
         }
     }
 
-    /** Returns whether the edge is there now. */
+    /** Returns whether the list now contains the edge. */
     @HotPath
     private boolean addToRoom(MemorySegment memory, long links, int to) {
         int free = -1;
@@ -85,7 +87,7 @@ final class EdgeWriter {
             }
             free = neighbour < 0 ? slot : free;
         }
-        // The last ones were the farthest when the list was written.
+        // Evict from the end, where the farthest neighbors were originally written.
         for (int slot = DEGREE - 1; free < 0 && slot >= 0; slot--) {
             free = giveUp(memory, links, slot) ? slot : free;
         }
@@ -97,7 +99,10 @@ final class EdgeWriter {
         return true;
     }
 
-    /** Whether a slot holds a spare edge that is not the last one to its node; it is counted off then. */
+    /**
+     * Returns true and decrements the target's in-degree if the edge is evictable and is not the target's last
+     * incoming edge.
+     */
     @HotPath
     private boolean giveUp(MemorySegment memory, long links, int slot) {
         return NodeFiles.isSpare(memory, links, slot) && nodes.dropInEdge(NodeFiles.neighbour(memory, links, slot));
@@ -125,13 +130,13 @@ final class EdgeWriter {
         if (!selection.isChosen(to) && !must) {
             return false;
         }
-        // Counted first, so that it is not taken for one that nothing leads to.
+        // Count the edge first, so that the target does not appear unreachable.
         nodes.addInEdge(to);
         int free = -1;
         for (int slot = DEGREE - 1; free < 0 && slot >= 0; slot--) {
             free = giveUp(memory, links, slot) ? slot : free;
         }
-        // All 32 chosen, or the only edges to their nodes: give up the farthest that is not.
+        // Every edge is diverse or is its target's last incoming edge. Evict the farthest one whose target has another.
         for (int i = selection.chosenCount() - 1; free < 0 && i >= 0; i--) {
             int neighbour = selection.chosen(i);
             if (neighbour != to && nodes.dropInEdge(neighbour)) {
@@ -156,10 +161,9 @@ final class EdgeWriter {
     }
 
     /**
-     * Makes a node reachable that nothing leads to: from the nearest chosen node that can take the edge, else from the
-     * nearest candidate that can.
+     * Adds an incoming edge to an unreachable node, trying the selected neighbors first and then all candidates.
      *
-     * @return whether one could
+     * @return whether an edge was added
      */
     @HotPath
     boolean force(int node, EdgeSelection from) {
@@ -177,9 +181,9 @@ final class EdgeWriter {
     }
 
     /**
-     * Replaces a list by what was chosen; edges that are the only ones to a live node stay while there is room.
+     * Replaces a neighbor list with the selection, retaining the last incoming edge of any live node where possible.
      *
-     * @param sequence nodes that died up to it lose their edge in any case
+     * @param sequence edges to nodes deleted as of this sequence number are always removed
      */
     @HotPath
     void replace(int node, EdgeSelection edges, long sequence) {
@@ -213,7 +217,7 @@ final class EdgeWriter {
         }
     }
 
-    /** Takes the edges to nodes that died up to an operation out of a list. */
+    /** Removes a node's edges to nodes that are deleted as of {@code sequence}. */
     @HotPath
     void dropDead(int node, long sequence) {
         locks.lock(node);
@@ -232,7 +236,10 @@ final class EdgeWriter {
         }
     }
 
-    /** Keeps the only edge to a node, in the place of the farthest chosen one if need be. */
+    /**
+     * Adds a node to the selection to preserve its last incoming edge, displacing the farthest replaceable neighbor
+     * if necessary.
+     */
     @HotPath
     private boolean keep(int neighbour, EdgeSelection edges) {
         boolean kept = edges.force(neighbour);
@@ -245,7 +252,7 @@ final class EdgeWriter {
         return kept;
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
     long ahead() {
         return ahead;
     }

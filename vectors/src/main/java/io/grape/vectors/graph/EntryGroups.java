@@ -3,22 +3,22 @@ package io.grape.vectors.graph;
 import io.grape.platform.HotPath;
 
 /**
- * Entries by the nearest of a few of them, so that a search need not look at all: it compares the heads of the groups and then the
- * members of the nearest groups. What is far from everything else, as a small cluster is, is a member of the group whose head
- * is nearest to it, and so found from there. Immutable; any thread.
+ * Clusters the entry points around a few head nodes, so that a search scores only the heads and the members of the
+ * nearest groups. Every entry point belongs to its nearest head, so a small isolated cluster is still found through
+ * that head. Immutable.
  */
 final class EntryGroups {
-    /** Groups, which is how many heads a search looks at. */
+    /** Number of groups. A search scores the head of each. */
     static final int GROUPS = 16;
 
-    /** Members that a search looks at, at least. */
+    /** Minimum number of members that a search scores. */
     static final int MEMBERS = 48;
 
     private final int[] heads = new int[GROUPS];
     private final int[] starts = new int[GROUPS + 1];
     private final int[] members;
 
-    /** Groups nodes of which the first {@value #GROUPS} become the heads. */
+    /** Groups the nodes, using the first {@value #GROUPS} as heads. */
     EntryGroups(int[] nodes, RowVectors rows) {
         int[] groups = new int[nodes.length];
         for (int i = 0; i < nodes.length; i++) {
@@ -61,7 +61,7 @@ final class EntryGroups {
         return heads[group];
     }
 
-    /** Members of a group, without its head. */
+    /** Returns the number of members of a group, excluding its head. */
     @HotPath
     int size(int group) {
         return starts[group + 1] - starts[group];

@@ -5,15 +5,15 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes from which searches start: an even sample of all linked nodes, which a search offers to its beam.
+ * The nodes from which searches start: a uniform sample of all inserted nodes.
  *
- * <p>Reservoir sampling (Vitter's algorithm R) with numbers drawn from the node's own, so that replicas agree. Written
- * by linkers under the graph's lock; any thread reads, and what it reads is a node that was linked.
+ * <p>Uses reservoir sampling (Vitter's algorithm R) with a hash of the node id as the random source, so replicas
+ * choose the same sample. Inserters add entries under the graph's lock. Any thread may read, and sees only fully
+ * inserted nodes.
  */
 final class EntryPoints {
     static final int CAPACITY = 256;
 
-    /** Fewer entries are not grouped. */
     private static final int LEAST_GROUPED = 128;
 
     private final AtomicIntegerArray nodes = new AtomicIntegerArray(CAPACITY);
@@ -22,7 +22,7 @@ final class EntryPoints {
     private long regroupAt = LEAST_GROUPED;
     private volatile @Nullable EntryGroups groups;
 
-    /** Offers a node whose edges are written. */
+    /** Offers a fully inserted node to the sample. */
     synchronized void offer(int node) {
         offered++;
         if (count < CAPACITY) {
@@ -37,12 +37,12 @@ final class EntryPoints {
         }
     }
 
-    /** Whether so many nodes were offered since the entries were grouped that they should be again. */
+    /** Returns whether enough nodes have been offered since the last grouping to regroup. */
     synchronized boolean isGroupingDue() {
         return offered >= regroupAt;
     }
 
-    /** Groups the entries as they are. A linker's thread, pinned. */
+    /** Rebuilds the groups from the current entries. Called by an inserter thread holding a reader pin. */
     synchronized void group(RowVectors rows) {
         int known = count;
         regroupAt = Math.max(LEAST_GROUPED, offered + offered / 4);
@@ -55,7 +55,7 @@ final class EntryPoints {
         }
     }
 
-    /** The entries in groups; null while there are too few, or they were just opened. */
+    /** Returns the groups, or null if there are too few entries or they have not been grouped since opening. */
     @HotPath
     @Nullable
     EntryGroups groups() {
@@ -67,7 +67,7 @@ final class EntryPoints {
         nodes.setRelease(i, node);
     }
 
-    /** Copies those below {@code bound}; returns how many. */
+    /** Copies the entries whose node id is below {@code bound}, and returns their count. */
     @HotPath
     int copyBelow(int bound, int[] into) {
         int copied = 0;
@@ -92,7 +92,7 @@ final class EntryPoints {
         return offered;
     }
 
-    /** Takes over what a checkpoint kept, as far as it is below {@code bound}. */
+    /** Restores checkpointed entries, skipping node ids at or above {@code bound}. */
     synchronized void restore(int[] kept, int bound, long keptOffered) {
         int restored = 0;
         for (int node : kept) {

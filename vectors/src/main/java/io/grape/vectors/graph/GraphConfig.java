@@ -4,13 +4,13 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 
 /**
- * How a graph is built.
+ * Graph construction parameters.
  *
- * @param dimension components of a vector
- * @param nodesPerFile nodes a file holds, a power of two
- * @param buildBeam nodes kept while searching for neighbours of a new node
- * @param firstRows rows that must exist before the first is linked: their mean becomes the origin of all codes
- * @param seed of the rotation; part of the format, as codes depend on it
+ * @param dimension number of vector dimensions
+ * @param nodesPerFile number of nodes per file, a power of two
+ * @param buildBeam size of the candidate list when searching for a new node's neighbors
+ * @param firstRows number of rows required before indexing starts; their mean is the quantization centroid
+ * @param seed seed of the random rotation; persisted, because the codes depend on it
  */
 public record GraphConfig(int dimension, int nodesPerFile, int buildBeam, int firstRows, long seed) {
     private static final long TARGET_FILE_BYTES = 64L << 20;
@@ -21,11 +21,11 @@ public record GraphConfig(int dimension, int nodesPerFile, int buildBeam, int fi
     public GraphConfig {
         require(dimension >= 1 && dimension <= 4096, "dimension", dimension);
         require(nodesPerFile >= 16 && Integer.bitCount(nodesPerFile) == 1, "nodesPerFile", nodesPerFile);
-        require(buildBeam >= NodeLayout.DEGREE && buildBeam <= 4096, "buildBeam", buildBeam);
-        require(firstRows >= 1 && firstRows <= 1 << 16, "firstRows", firstRows);
+        require(buildBeam >= NodeLayout.DEGREE && buildBeam <= 4096, "efConstruction", buildBeam);
+        require(firstRows >= 1 && firstRows <= 1 << 16, "trainingRows", firstRows);
     }
 
-    /** The usual values: files of about 64 MiB. */
+    /** Returns the default parameters, with files of up to 64 MiB. */
     public static GraphConfig of(int dimension) {
         long nodes = TARGET_FILE_BYTES / new NodeLayout(dimension, 1).nodeBytes();
         int nodesPerFile = (int) Long.highestOneBit(Math.max(16, nodes));

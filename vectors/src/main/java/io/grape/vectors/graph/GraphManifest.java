@@ -12,34 +12,35 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * What a checkpoint holds of a graph: how far it goes, and what every code and search depends on.
+ * Checkpoint metadata of a graph: its indexing progress and the parameters that codes and searches depend on.
  *
  * <pre>
- * Graph manifest v4, little-endian; D dimension, E entries, C checks of codes: as many as {@code indexed} nodes have
+ * Graph manifest v4, little-endian; D = dimension, E = entry points, C = checksum chunks for the indexed nodes
  * offset  size  field          meaning
  *      0     8  magic          "GRAPEGRA"
  *      8     4  formatVersion  4
  *     12     4  dimension      D
- *     16     4  nodesPerFile   nodes a file holds
- *     20     4  indexed        rows below it are linked or were dead
+ *     16     4  nodesPerFile   number of nodes per file
+ *     20     4  indexed        rows below this were inserted, or skipped as deleted
  *     24     4  entries        E
- *     28     4  firstRows      rows whose mean is the centre
- *     32     8  seed           of the rotation
- *     40     8  offered        nodes that were offered as entries
- *     48     8  first          fingerprint of row 0: the graph belongs to these rows
+ *     28     4  trainingRows   number of rows used to compute the centroid
+ *     32     8  seed           rotation seed
+ *     40     8  offered        number of nodes offered to the entry point sample
+ *     48     8  first          fingerprint of row 0, which ties the graph to its store
  *     56     8  last           fingerprint of row indexed - 1
- *     64     8  growthSum      float64: of the samples of {@link DistanceGrowth}
- *     72     8  growthSamples  how many those are
- *     80     8  sequence       operation up to which anything was dead for it
- *     88     8  mark           operation as of which is looked next whether a sweep is due
- *     96   4 D  centre         mean of the first rows, float32
- *      +   4 E  entry          nodes where searches start
- *      +   4 C  check          {@link CodeChecks}
- *      +     4  crc            CRC32C of all before
+ *     64     8  growthSum      sum of the {@link DistanceGrowth} samples, float64
+ *     72     8  growthSamples  number of samples
+ *     80     8  sequence       highest sequence number whose deletions the graph may reflect
+ *     88     8  barrier        sequence number of the next consolidation check
+ *     96   4 D  centroid       mean of the training rows, float32
+ *      +   4 E  entry          entry point node ids
+ *      +   4 C  checksum       see {@link CodeChecks}
+ *      +     4  crc            CRC32C of all preceding bytes
  * </pre>
  *
- * <p>Replaced as a whole, by a rename. Lists may have changed since, see {@link ChangeMark}. The store may be opened at an earlier state than the graph's: then rows from the
- * store's end on are linked again when they come again, which replaying the log does in the same order.
+ * <p>The file is replaced atomically by a rename. Neighbor lists may be newer than the manifest; see
+ * {@link ChangeMark}. If the store is opened at an earlier state than the graph, the missing rows are indexed again
+ * as log replay appends them in their original order.
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
 record GraphManifest(
@@ -50,29 +51,29 @@ record GraphManifest(
         float[] centre,
         int[] entries) {
     /**
-     * How far it goes.
+     * Indexing progress.
      *
-     * @param indexed rows below it are linked or were dead
-     * @param offered nodes that were offered as entries
-     * @param sequence last operation that it may depend on
-     * @param mark the operation as of which is looked next whether a sweep is due
+     * @param indexed rows below this were inserted, or skipped as deleted
+     * @param offered number of nodes offered to the entry point sample
+     * @param sequence highest sequence number that the graph may depend on
+     * @param mark sequence number of the next consolidation check
      */
     record Progress(int indexed, long offered, long sequence, long mark) {}
 
     /**
-     * Of rows, to tell whether the graph is theirs, and of codes, to tell whether they are whole.
+     * Values used to verify that the graph matches the store and that its codes are intact.
      *
-     * @param first of row 0
-     * @param last of the last row that is covered
-     * @param codes as {@link CodeChecks} has them
+     * @param first fingerprint of row 0
+     * @param last fingerprint of the last indexed row
+     * @param codes checksums computed by {@link CodeChecks}
      */
     record Fingerprints(long first, long last, int[] codes) {}
 
     /**
-     * What is known of {@link DistanceGrowth}.
+     * Saved state of {@link DistanceGrowth}.
      *
-     * @param sum of the samples
-     * @param samples how many
+     * @param sum sum of the samples
+     * @param samples number of samples
      */
     record Growth(double sum, long samples) {}
 
@@ -82,7 +83,7 @@ record GraphManifest(
     private static final int FIXED_BYTES = 96;
     private static final long MAGIC = 0x4152474550415247L; // "GRAPEGRA"
 
-    /** Removes it, so that it stays removed. */
+    /** Durably deletes the manifest. */
     static void delete(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(NAME));
@@ -128,20 +129,21 @@ record GraphManifest(
     }
 
     /**
-     * Reads the manifest of a directory.
+     * Reads the manifest in a directory.
      *
-     * @throws VectorsException CORRUPT_FILE, UNSUPPORTED_VERSION, IO_FAILED; SHAPE_MISMATCH if it was built otherwise
+     * @throws VectorsException with {@code SHAPE_MISMATCH} if the graph was built with different parameters, or
+     *     {@code CORRUPT_FILE}, {@code UNSUPPORTED_VERSION} or {@code IO_FAILED}
      */
     static GraphManifest read(Path directory, GraphConfig config) {
         Path path = directory.resolve(NAME);
         byte[] content = DiskReads.all(path);
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (content.length < FIXED_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is not a graph manifest, or truncated");
+            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a graph manifest");
         }
         int crcOffset = content.length - Integer.BYTES;
         if (bytes.getInt(crcOffset) != crc(content, crcOffset)) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " fails its checksum");
+            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: checksum mismatch");
         }
         if (bytes.getInt(8) != FORMAT_VERSION) {
             throw new VectorsException(
@@ -152,14 +154,14 @@ record GraphManifest(
                 || bytes.getInt(16) != config.nodesPerFile()
                 || bytes.getInt(28) != config.firstRows()
                 || bytes.getLong(32) != config.seed()) {
-            throw new VectorsException(Reason.SHAPE_MISMATCH, "file " + path + " is of a graph built otherwise");
+            throw new VectorsException(Reason.SHAPE_MISMATCH, "file " + path + " was written with different graph parameters, expected " + config);
         }
         float[] centre = new float[bytes.getInt(12)];
         int[] entries = new int[bytes.getInt(24)];
         int[] checks = new int[CodeChecks.count(bytes.getInt(20), config.nodesPerFile())];
         if (entries.length > EntryPoints.CAPACITY
                 || FIXED_BYTES + Integer.BYTES * ((long) centre.length + entries.length + checks.length) != crcOffset) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " has a wrong length");
+            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: length " + content.length + " does not match its header");
         }
         bytes.position(FIXED_BYTES);
         for (int i = 0; i < centre.length; i++) {

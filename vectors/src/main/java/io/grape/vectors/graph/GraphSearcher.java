@@ -2,7 +2,7 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
 
-/** A reusable search of one graph; owned by one thread, which must be pinned while it searches. */
+/** Reusable searcher for one graph. Not thread-safe; the caller must hold a reader pin while searching. */
 public final class GraphSearcher implements AutoCloseable {
     private final VectorGraph graph;
     private final BeamSearch search;
@@ -14,12 +14,18 @@ public final class GraphSearcher implements AutoCloseable {
         this.search = new BeamSearch(graph.nodes(), graph.isOfProducts());
     }
 
-    /** Where the query goes: {@code dimension} components; the rest must be zero when {@link #search} is called. */
+    /**
+     * Returns the query buffer. Write the query to its first {@code dimension} elements and zero the rest before
+     * calling {@link #prepare}.
+     */
     public float[] vector() {
         return search.vector();
     }
 
-    /** Fixes what the next search covers: rows below the returned number, 0 while the graph is empty. */
+    /**
+     * Captures the graph state for the next search. Returns the number of rows covered, which is 0 for an empty
+     * graph.
+     */
     @HotPath
     public int begin() {
         lost = graph.lostAcquire();
@@ -27,19 +33,22 @@ public final class GraphSearcher implements AutoCloseable {
         return indexed;
     }
 
-    /** Nodes that the graph has, dead ones included. */
+    /** Returns the number of nodes in the graph, including deleted nodes not yet removed. */
     @HotPath
     public long nodeCount() {
         return graph.nodeCount();
     }
 
-    /** Rows among those that the next search may not find, to be compared one by one; what is found of them does not count. */
+    /**
+     * Returns the indexed rows that the next search may miss. The caller must score them directly and ignore them in
+     * the graph results.
+     */
     @HotPath
     public LostNodes lost() {
         return lost;
     }
 
-    /** Fixes the query, which it takes out of {@link #vector} and spoils there. After {@link #begin}. */
+    /** Sets the query from {@link #vector}, overwriting that buffer. Call after {@link #begin}. */
     @HotPath
     public void prepare() {
         if (indexed > 0) {
@@ -48,13 +57,14 @@ public final class GraphSearcher implements AutoCloseable {
     }
 
     /**
-     * Finds nodes near the query.
+     * Finds the approximate nearest neighbors of the query.
      *
-     * <p>Ends early where distances grow faster with the rank than they do on average in this graph; see {@link DistanceGrowth}.
+     * <p>Terminates early if distances grow faster with rank than is average for this graph; see
+     * {@link DistanceGrowth}.
      *
-     * @param beam nodes to keep: more is slower and finds more
-     * @param nearest nodes that are needed; the beam to end only when all of it is expanded
-     * @return number of nodes found; their rows are read by index
+     * @param beam size of the candidate list; larger values trade speed for recall
+     * @param nearest number of results needed; pass {@code ef} to disable early termination
+     * @return the number of results, which are read with {@link #row}
      */
     @HotPath
     public int search(int beam, int nearest) {
@@ -66,29 +76,32 @@ public final class GraphSearcher implements AutoCloseable {
     }
 
     /**
-     * Moves those of some rows to the front that may be within a squared distance of the query, by their codes. After {@link #prepare}.
+     * Filters rows in place, retaining those whose quantized estimate may be within the squared distance
+     * {@code threshold}. Call after {@link #prepare}.
      *
-     * @param rows linked, or with {@link EarlyCodes}
-     * @return how many
+     * @param rows rows that are indexed or were encoded by {@link EarlyCodes}
+     * @return the number of rows retained
      */
     @HotPath
     public int keepNear(int[] rows, int count, float threshold) {
         return search.keepNear(rows, count, threshold);
     }
 
-    /** Whether the last search ended before all of its beam was expanded. */
+    /** Returns whether the last search stopped before expanding all candidates. */
     @HotPath
     public boolean endedEarly() {
         return indexed > 0 && search.endedEarly();
     }
 
-    /** Row {@code i} of those found, nearest first by estimated distance. */
+    /** Returns the row of result {@code i}. Results are ordered by estimated distance, nearest first. */
     @HotPath
     public int row(int i) {
         return search.node(i);
     }
 
-    /** Its estimated squared distance; of inverted rows its product with the query, negated. */
+    /**
+     * Returns the estimated squared distance of result {@code i}, or the negated inner product if rows are inverted.
+     */
     @HotPath
     public float estimate(int i) {
         return search.estimate(i);

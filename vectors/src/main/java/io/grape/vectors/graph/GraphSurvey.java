@@ -4,14 +4,21 @@ import io.grape.platform.AddressSpace;
 import java.util.Arrays;
 
 /**
- * Looks at all lists of an opened graph that may be ahead of what it is opened at, and finds the live nodes that searches may not meet.
+ * Crash recovery pass that finds the live nodes that searches may no longer reach.
  *
- * <p>Three things happen between a checkpoint and a death. Nodes are linked that the checkpoint does not know; edges to them took the
- * places of others, and are dropped here. Points die, and a sweep takes them out; in the state that is opened they live. Points died before
- * they were linked, likewise. So a live node is lost if no way leads to it from where searches start, if its list is empty, or if its list
- * lost a third of its edges, as such nodes are poor way-points to each other.
+ * <p>Neighbor lists can be ahead of the recovered state in three ways:
  *
- * <p>One pass in order and one along the edges: 128 bytes a node each. Before any search; used once, by a thread that is pinned.
+ * <ul>
+ *   <li>Edges to nodes inserted after the checkpoint have displaced other edges. This pass drops the new edges.
+ *   <li>Consolidation removed deleted nodes that are live in the recovered state.
+ *   <li>Insertion skipped deleted rows that are live in the recovered state.
+ * </ul>
+ *
+ * <p>A live node is reported if there is no path to it from an entry point, if its list is empty, or if it lost more
+ * than a third of its edges and so routes searches poorly.
+ *
+ * <p>Makes one sequential and one breadth-first pass, each reading 128 bytes per node. Runs once, before any search,
+ * on a thread holding a reader pin.
  */
 final class GraphSurvey {
     private static final int DEGREE = NodeLayout.DEGREE;
@@ -24,7 +31,7 @@ final class GraphSurvey {
     private final int end;
     private final long[] damaged;
     private final long[] reached;
-    /** A list at a time, as single reads are slow before they are compiled. */
+    /** Buffer for bulk reads of a list; per-slot reads are slow before JIT compilation. */
     private final int[] slots = new int[DEGREE];
 
     private int[] queue = new int[1 << 10];
@@ -32,7 +39,11 @@ final class GraphSurvey {
     private int linked;
     private int ahead;
 
-    /** @param end nodes from this number on are not known */
+    /**
+     * Creates a check.
+     *
+     * @param end exclusive upper bound on the recovered node ids
+     */
     GraphSurvey(NodeFiles nodes, RowVectors rows, EntryPoints entries, int end) {
         this.nodes = nodes;
         this.bases = nodes.basesAcquire();
@@ -43,7 +54,7 @@ final class GraphSurvey {
         this.reached = new long[(end >>> 6) + 1];
     }
 
-    /** Drops edges to nodes that are not known, counts in-degrees, and returns what is lost. */
+    /** Drops edges to unrecovered nodes, rebuilds the in-degrees, and returns the nodes that need reinsertion. */
     LostNodes run() {
         for (int node = 0; node < end; node++) {
             look(node);
@@ -58,7 +69,7 @@ final class GraphSurvey {
         return lost();
     }
 
-    /** Nodes whose lists hold anything. */
+    /** Returns the number of nodes with at least one neighbor. */
     int linked() {
         return linked;
     }
@@ -85,8 +96,9 @@ final class GraphSurvey {
     }
 
     /**
-     * Searches do not start where no edge leads on. If none leads anywhere one start is enough: new nodes would be linked to all of them
-     * instead of to each other, and out of reach when others start in their place.
+     * Replaces entry points that have no neighbors. If the graph has no edges, keeps only one entry point; otherwise
+     * new nodes would connect to the entry points instead of each other, and become unreachable when those are
+     * replaced.
      */
     private void replaceEntries() {
         if (linked == 0) {
@@ -159,7 +171,7 @@ final class GraphSurvey {
         return count == 0 ? LostNodes.NONE : new LostNodes(Arrays.copyOf(found, count), bits);
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
     int ahead() {
         return ahead;
     }

@@ -8,13 +8,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the graph in shape, a few nodes at a call: checks the codes and counts the lists of an opened graph, links again what a death left
- * lost, and takes dead nodes out.
+ * Incremental graph maintenance: verifies a reopened graph, reinserts nodes left unreachable by a crash, and removes
+ * deleted nodes.
  *
- * <p>Whether a sweep is due is looked at as of certain operations, the marks, and a row that was appended behind a mark is linked when
- * that has been passed: what a sweep does depends on the operations alone. When a tenth of the nodes is dead, every live node's list is repaired; then no live node leads to one that was dead
- * when the sweep began, and those are emptied. FreshDiskANN's consolidation (Singh et al. 2021), done in place. Owned by
- * the thread of its linker.
+ * <p>Removal is an in-place version of FreshDiskANN's consolidation (Singh et al. 2021). Once a tenth of the nodes
+ * are deleted, a first pass repairs the live nodes' lists to bypass them, and a second pass clears the deleted nodes'
+ * lists.
+ *
+ * <p>The threshold is checked at specific sequence numbers, called barriers. Rows appended after a barrier are not
+ * inserted until it advances, so the outcome depends on the operation history and not on timing.
+ *
+ * <p>Confined to the thread of its inserter.
  */
 public final class GraphSweep {
     private static final Logger LOGGER = LoggerFactory.getLogger(GraphSweep.class);
@@ -23,7 +27,7 @@ public final class GraphSweep {
     private static final int DEAD_FLOOR = 64;
     private static final int READ_AHEAD_NODES = 1024;
 
-    /** What a sweep is at. */
+    /** Phase of a consolidation. */
     private enum Phase {
         IDLE,
         REPAIR,
@@ -52,9 +56,9 @@ public final class GraphSweep {
     }
 
     /**
-     * Looks at up to {@code limit} nodes.
+     * Processes up to {@code limit} nodes.
      *
-     * @return nodes looked at, or 1 if other linkers are waited for; 0 when nothing is to be done
+     * @return the work count: 0 if idle, and 1 while waiting for other inserters
      */
     public int work(int limit) {
         if (!graph.isCounted()) {
@@ -65,7 +69,7 @@ public final class GraphSweep {
         }
         if (phase == Phase.IDLE) {
             if (!graph.isMarkReached()) {
-                // Then other linkers are at work on rows before it.
+                // If rows are blocked, other inserters are still processing rows before the barrier.
                 return graph.isMarkWaitedFor() ? 1 : 0;
             }
             begin();
@@ -86,15 +90,15 @@ public final class GraphSweep {
         return cursor == 0 ? limit : Math.max(1, cursor - from);
     }
 
-    /** Returns whether pages of a graph that was opened have yet to be read and checked. */
+    /** Returns whether a reopened graph is still being read and verified. */
     public boolean isOpening() {
         return !graph.isCounted();
     }
 
     /**
-     * Goes on to the next mark if this one is reached and no sweep is due.
+     * Handles a reached barrier by advancing it, or by starting a consolidation if one is due.
      *
-     * @return whether it did, so that rows behind this one may be linked
+     * @return whether the barrier advanced, allowing more rows to be inserted
      */
     public boolean passMark() {
         if (!graph.isCounted() || phase != Phase.IDLE || !graph.isMarkReached()) {
@@ -104,13 +108,13 @@ public final class GraphSweep {
         return phase == Phase.IDLE;
     }
 
-    /** Begins a sweep as of the mark, or passes the mark if too few are dead. */
+    /** Starts a consolidation as of the barrier, or advances the barrier if too few nodes are deleted. */
     private void begin() {
         sequence = graph.mark();
         end = graph.indexedAcquire();
         int live = 0;
-        // As of the marks before it nothing is different, and there may be any number of them between two rows of an
-        // old store.
+        // Find the next change so that the barriers before it can be skipped. A long-lived store can have arbitrarily
+        // many between two rows.
         long nextChange = rows.sequence() + 1;
         for (int row = 0; row < end; row++) {
             long endedAt = rows.endedAt(row);
@@ -154,7 +158,7 @@ public final class GraphSweep {
             phase = Phase.RETIRE;
         } else {
             graph.addRetired(retired);
-            // What the numbers called dead and the sweep did not find must not start the next one.
+            // Nodes counted as deleted but not found by this pass must not trigger another consolidation.
             keptDead = Math.max(0, deadAtBegin - retired);
             phase = Phase.IDLE;
             graph.passMark(sequence);
@@ -172,7 +176,7 @@ public final class GraphSweep {
         entries.group(rows);
     }
 
-    /** A live node that a dead one leads to, as it lies in the same region; else any. */
+    /** Returns a live neighbor of a deleted node, so as to cover the same region, or else an arbitrary live node. */
     private int liveNear(int dead) {
         MemorySegment memory = nodes.memoriesAcquire()[nodes.file(dead)];
         for (int slot = 0; slot < DEGREE; slot++) {
@@ -196,7 +200,7 @@ public final class GraphSweep {
         return false;
     }
 
-    /** Links lost nodes again, and has searches meet them in the graph from then on. */
+    /** Reinserts up to {@code limit} unreachable nodes and publishes the remaining set to searches. */
     private int mend(int limit) {
         LostNodes lost = graph.lostAcquire();
         int count = Math.min(limit, lost.count());
@@ -220,7 +224,10 @@ public final class GraphSweep {
         return count;
     }
 
-    /** Checks codes after an opening, and counts in-degrees where that is not done: the lists are those of the checkpoint then. */
+    /**
+     * Verifies the code checksums of a reopened graph. Also rebuilds the in-degrees, unless the reachability check
+     * already did.
+     */
     private int count(int limit) {
         end = graph.indexedAcquire();
         int from = cursor;
@@ -243,7 +250,10 @@ public final class GraphSweep {
         return Math.max(1, counted);
     }
 
-    /** Every page of an opened graph is asked for once. One that the disk does not give is found here, and not by each start again. */
+    /**
+     * Checks that the next range of nodes is readable. If not, deletes the checkpoint so that the error does not
+     * recur on every restart.
+     */
     private void requireReadable() {
         int to = Math.min(end, readable + READ_AHEAD_NODES);
         try {
@@ -255,21 +265,21 @@ public final class GraphSweep {
             }
             graph.forgetCheckpoint();
             throw new VectorsException(
-                    Reason.CORRUPT_FILE, e.getMessage() + "; the graph is built again at the next start", e);
+                    Reason.CORRUPT_FILE, e.getMessage() + "; the graph will be rebuilt on restart", e);
         }
     }
 
-    /** Makes codes that were damaged again from their rows. */
+    /** Recomputes corrupt codes from their rows. */
     private void recode(int first, int count) {
         if (count > 0) {
-            LOGGER.warn("codes of {} nodes from {} on fail their checksum, and are made again", count, first);
+            LOGGER.warn("Re-encoding quantized vectors after checksum mismatch: nodes={} firstNode={}", count, first);
         }
         for (int node = first; node < first + count; node++) {
             linker.recode(node);
         }
     }
 
-    /** Returns whether the list holds anything: it is empty of rows that were dead, and of nodes taken out. */
+    /** Adds a node's edges to the in-degrees and returns whether it has any. Skipped and removed nodes have none. */
     private boolean countList(int node) {
         MemorySegment memory = nodes.memoriesAcquire()[nodes.file(node)];
         long links = nodes.linksOffset(node);
@@ -280,7 +290,7 @@ public final class GraphSweep {
             if (neighbour >= 0 && neighbour < end) {
                 nodes.addInEdge(neighbour);
             } else if (neighbour != -1) {
-                // Damaged: a checkpoint holds no such edge.
+                // A clean checkpoint has no out-of-range edges, so this one is corrupt.
                 NodeFiles.neighbourRelease(memory, links, slot, -1);
             }
         }

@@ -4,21 +4,25 @@ import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Links new nodes into the graph, one after another, while readers search and other linkers do the same.
+ * Inserts nodes into the graph, concurrently with searches and other inserters.
  *
- * <p>A node's code and list are complete before the first edge leads to it. Owned by one thread, which is pinned.
+ * <p>A node's code and neighbor list are fully written before any edge points to it. Each instance is confined to one
+ * thread, which must hold a reader pin.
  */
 public final class Linker implements AutoCloseable {
-    /** What {@link VectorGraph} sees of a linker that is not at work. */
+    /** Value of {@link #current} when no insertion is in progress. */
     static final int IDLE = Integer.MAX_VALUE;
 
     private static final int DEGREE = NodeLayout.DEGREE;
     private static final int ROWS_AHEAD = 16;
 
-    /** Of the nodes that a search finds, how many are compared exactly with a new one: hardly any edge leads to those behind. */
+    /** Maximum number of search results rescored at full precision. Later results are rarely selected as neighbors. */
     private static final int CANDIDATES = 96;
 
-    /** Of a new node's neighbours, how many are offered an edge back: all that are diverse, and the nearest of the others. */
+    /**
+     * Number of a new node's neighbors that are offered a reverse edge. Diverse neighbors are offered one even beyond
+     * this number.
+     */
     private static final int EDGES_BACK = 20;
 
     private final VectorGraph graph;
@@ -30,10 +34,10 @@ public final class Linker implements AutoCloseable {
     private final int dimension;
     private final int beam;
     private long ahead;
-    /** What the last row showed of {@link DistanceGrowth}. */
+    /** The {@link DistanceGrowth} sample from the last insertion. */
     private double growth;
 
-    /** The node being linked; under the graph's lock. */
+    /** The node being inserted. Guarded by the graph's lock. */
     int current = IDLE;
 
     Linker(VectorGraph graph, NodeFiles nodes, NodeLocks locks, RowVectors rows) {
@@ -48,10 +52,11 @@ public final class Linker implements AutoCloseable {
     }
 
     /**
-     * Links the next row as of the operation that appended it.
+     * Inserts the next row, as of the sequence number given by {@link VectorGraph#linksAsOf}.
      *
-     * @return whether there was one
-     * @throws io.grape.vectors.model.VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing changed then
+     * @return whether a row was available
+     * @throws io.grape.vectors.model.VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, leaving the
+     *     graph unchanged
      */
     public boolean linkNext() {
         int node = graph.claim(this);
@@ -74,7 +79,7 @@ public final class Linker implements AutoCloseable {
         return true;
     }
 
-    /** Writes a node's code again, which depends on nothing but its row. */
+    /** Recomputes a node's code from its row. */
     void recode(int node) {
         rows.copy(node, dimension, search.vector());
         graph.space().enter(search.vector());
@@ -93,7 +98,7 @@ public final class Linker implements AutoCloseable {
         }
     }
 
-    /** Offers a node to the lists of those that were chosen for its own; returns whether any took it. */
+    /** Tries to add an edge from the selected neighbors back to the node. Returns whether any was added. */
     @HotPath
     private boolean offerBack(int node) {
         boolean taken = false;
@@ -106,7 +111,7 @@ public final class Linker implements AutoCloseable {
         return taken;
     }
 
-    /** Writes a node's code, and has the next search look for its vector. */
+    /** Writes a node's code and sets its vector as the query for the next search. */
     @HotPath
     private void writeCode(int node) {
         rows.copy(node, dimension, search.vector());
@@ -115,12 +120,13 @@ public final class Linker implements AutoCloseable {
     }
 
     /**
-     * Links a node that is lost: gives it a list, beside what is left of its old one, and has another lead to it that searches meet.
+     * Reinserts an unreachable node: rebuilds its neighbor list and adds an edge to it from a reachable node. If no
+     * edge can be added, makes it an entry point.
      *
-     * @param sequence nodes that died up to it are dead
+     * @param sequence sequence number at which deletions are evaluated
      */
     void mend(int node, long sequence) {
-        // It may have none: it was dead when its turn came, and lives in the state that was opened.
+        // The code is missing if the row was skipped as deleted but is live in the recovered state.
         writeCode(node);
         findEdges(node, sequence);
         if (!offerBack(node) && !writer.force(node, edges)) {
@@ -129,7 +135,10 @@ public final class Linker implements AutoCloseable {
         writer.replace(node, edges, sequence);
     }
 
-    /** Chooses edges for the prepared node among the nearest live ones; dead ones serve if there are no others. */
+    /**
+     * Selects neighbors for the prepared node among the nearest live nodes, falling back to deleted nodes if there
+     * are none.
+     */
     @HotPath
     private void findEdges(int node, long sequence) {
         search.lookUpTo(DEGREE, beam, graph.growth());
@@ -162,11 +171,11 @@ public final class Linker implements AutoCloseable {
     }
 
     /**
-     * Takes the edges to dead nodes out of a live node's list and puts the best of what they led to in their place
-     * (FreshDiskANN, Singh et al. 2021, Algorithm 4).
+     * Replaces a live node's deleted neighbors with the best of their own neighbors (FreshDiskANN, Singh et al. 2021,
+     * Algorithm 4).
      *
-     * @param sequence nodes that died up to it are dead
-     * @return whether there were any
+     * @param sequence sequence number at which deletions are evaluated
+     * @return whether the node had deleted neighbors
      */
     @HotPath
     boolean repair(int node, long sequence) {
@@ -186,13 +195,13 @@ public final class Linker implements AutoCloseable {
         if (others) {
             chooseAnew(node, memories, sequence);
         } else if (spareOnes) {
-            // New nodes will take their places.
+            // Later insertions will fill the freed slots.
             writer.dropDead(node, sequence);
         }
         return spareOnes || others;
     }
 
-    /** Chooses a list among the live neighbours, and those of dead ones. */
+    /** Rebuilds a list from the node's live neighbors and the neighbors of its deleted neighbors. */
     @HotPath
     private void chooseAnew(int node, MemorySegment[] memories, long sequence) {
         MemorySegment memory = memories[nodes.file(node)];
@@ -235,9 +244,9 @@ public final class Linker implements AutoCloseable {
     }
 
     /**
-     * Takes a dead node out: empties its list, and gives those that only it led to another edge.
+     * Clears a deleted node's list and reconnects any live neighbor that loses its last incoming edge.
      *
-     * @param sequence nodes that died up to it need none
+     * @param sequence sequence number at which deletions are evaluated
      */
     @HotPath
     void retire(int node, long sequence) {
@@ -258,7 +267,7 @@ public final class Linker implements AutoCloseable {
         }
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
     long ahead() {
         return ahead + writer.ahead();
     }

@@ -3,8 +3,8 @@ package io.grape.vectors.graph;
 import io.grape.platform.HotPath;
 
 /**
- * Live nodes that a search of the graph may not meet, because a process died while it changed the lists: compared one by one until
- * they are linked again. Immutable; any thread.
+ * The live nodes that a graph search may miss after a crash. Searches score them directly until they are reinserted.
+ * Immutable.
  */
 public final class LostNodes {
     static final LostNodes NONE = new LostNodes(new int[0], new long[0], 0);
@@ -14,8 +14,10 @@ public final class LostNodes {
     private final int first;
 
     /**
-     * @param nodes ascending
-     * @param bits which nodes those are
+     * Creates a set.
+     *
+     * @param nodes node ids in ascending order
+     * @param bits the same nodes as a bit set
      */
     LostNodes(int[] nodes, long[] bits) {
         this(nodes, bits, 0);
@@ -27,24 +29,24 @@ public final class LostNodes {
         this.first = first;
     }
 
-    /** The same without its first ones. */
+    /** Returns this set without the given number of leading nodes. */
     LostNodes without(int found) {
         return found == count() ? NONE : new LostNodes(nodes, bits, first + found);
     }
 
-    /** How many there are. */
+    /** Returns the number of nodes. */
     @HotPath
     public int count() {
         return nodes.length - first;
     }
 
-    /** Row {@code i} of them, ascending. */
+    /** Returns the {@code i}-th row in ascending order. */
     @HotPath
     public int row(int i) {
         return nodes[first + i];
     }
 
-    /** Whether a row is one of them. */
+    /** Returns whether the set contains the row. */
     @HotPath
     public boolean contains(int row) {
         return first < nodes.length

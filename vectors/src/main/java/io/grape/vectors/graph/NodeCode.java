@@ -6,19 +6,26 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Writes the 4-bit code of a rotated, centred vector, and of a long one its signs before it.
+ * Quantizes a rotated, centered vector to a 4-bit code and, for high dimensions, an additional binary code.
+ * Stateless.
  *
- * <p>Extended RaBitQ (Gao et al., SIGMOD 2025): a vector o becomes levels u in 0..15 that stand for {@code u - 7.5}, on
- * the grid, among {@value #GRIDS} tried, whose direction is nearest to o. Then {@code <q, o>} is estimated without bias
- * by {@code f <q, u - 7.5>} with {@code f = |o|^2 / <o, u - 7.5>}, and {@code |q - o|^2 = |q|^2 + |o|^2 - 2 <q, o>}.
- * Signs s are the code of 1 bit (RaBitQ, Gao and Long, SIGMOD 2024): {@code <q, o>} is near {@code f <q, s>} with {@code f =
- * |o|^2 / <o, s>}, and errs by about {@code |q| |o| sqrt((1 - c^2) / (c^2 (D - 1)))}, c being the cosine of o and s. Stateless.
+ * <p>The 4-bit code is extended RaBitQ (Gao et al., SIGMOD 2025). A vector o is mapped to levels u in 0..15,
+ * representing {@code u - 7.5}, using whichever of {@value #GRIDS} grid sizes best preserves its direction. Then
+ * {@code f <q, u - 7.5>} with {@code f = |o|^2 / <o, u - 7.5>} is an unbiased estimate of {@code <q, o>}, and
+ * {@code |q - o|^2 = |q|^2 + |o|^2 - 2 <q, o>}.
+ *
+ * <p>The binary code s holds the signs of o (RaBitQ; Gao and Long, SIGMOD 2024). It estimates {@code <q, o>} as
+ * {@code f <q, s>} with {@code f = |o|^2 / <o, s>}. The error is about {@code |q| |o| sqrt((1 - c^2) / (c^2 (D -
+ * 1)))}, where c is the cosine between o and s.
  */
 final class NodeCode {
     static final int LEVELS = 16;
     static final float MIDDLE = (LEVELS - 1) / 2f;
 
-    /** Standard error of {@code <q, o>} for lengths of 1, times the root of the dimension: a third of the paper's bound for 4 bits. */
+    /**
+     * Standard error of {@code <q, o>} for unit vectors, multiplied by {@code sqrt(D)}. This is a third of the
+     * paper's bound for 4 bits.
+     */
     static final float ERROR = 0.11f;
 
     private static final int GRIDS = 16;
@@ -28,7 +35,7 @@ final class NodeCode {
 
     private NodeCode() {}
 
-    /** Writes the code of {@code vector}, whose length is a multiple of four, to {@code memory} from {@code at}. */
+    /** Encodes {@code vector}, whose length must be a multiple of four, into {@code memory} at the given offset. */
     @HotPath
     static void write(float[] vector, MemorySegment memory, long at, NodeLayout layout) {
         float largest = 0;
@@ -68,7 +75,7 @@ final class NodeCode {
             }
             memory.set(ValueLayout.JAVA_BYTE, at + first / Byte.SIZE, (byte) bits);
         }
-        // The sum of absolute values is at most sqrt(D) times the length: 1 / c^2 is at least 1.
+        // The L1 norm is at most sqrt(D) times the L2 norm, so 1 / c^2 is at least 1.
         double inverse = product > 0 ? (double) vector.length * squared / ((double) product * product) : 1;
         double error = 2 * Math.sqrt(squared * Math.max(0, inverse - 1) / (vector.length - 1));
         long factor = at + layout.signFactorOffset();
@@ -76,7 +83,7 @@ final class NodeCode {
         memory.set(NodeFiles.FLOAT, factor + Float.BYTES, (float) error);
     }
 
-    /** One over the step of the best grid. */
+    /** Returns the reciprocal of the step size that maximizes the cosine between the vector and its code. */
     @HotPath
     private static float perStep(float[] vector, float largest) {
         float best = 0;
@@ -100,7 +107,7 @@ final class NodeCode {
     }
 
     private static int level(float component, float perStep) {
-        // Truncation is floor here: what lies below zero is cut to it anyway.
+        // Truncation is equivalent to floor here, because negative values are clamped to zero.
         return Math.clamp((int) (component * perStep + LEVELS / 2f), 0, LEVELS - 1);
     }
 }

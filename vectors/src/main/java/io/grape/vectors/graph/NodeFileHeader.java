@@ -9,20 +9,20 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The first 64 bytes of a file of nodes.
+ * Writes and validates the 64-byte header of a node file.
  *
  * <pre>
  * NodeFileHeader v3, little-endian
  * offset  size  field          meaning
  *      0     8  magic          "GRAPENOD", as bytes in this order
- *      8     4  formatVersion  2
- *     12     4  dimension      components of a vector
+ *      8     4  formatVersion  3
+ *     12     4  dimension      number of vector dimensions
  *     16     4  codeStride     bytes from one code to the next
  *     20     4  degree         32
- *     24     4  nodesPerFile   nodes the file holds
+ *     24     4  nodesPerFile   number of nodes per file
  *     28     4  fileIndex      0, 1, 2... within the graph
  *     32     8  fileBytes      length of the file
- *     40     8  seed           of the rotation
+ *     40     8  seed           rotation seed
  *     48    12  reserved       zero
  *     60     4  crc            CRC32C of bytes 0..59
  * </pre>
@@ -51,7 +51,12 @@ final class NodeFileHeader {
         file.set(INT, CRC_OFFSET, crc(file));
     }
 
-    /** Throws CORRUPT_FILE, UNSUPPORTED_VERSION or SHAPE_MISMATCH where the header is not the one expected. */
+    /**
+     * Validates the header.
+     *
+     * @throws VectorsException with {@code CORRUPT_FILE}, {@code UNSUPPORTED_VERSION} or {@code SHAPE_MISMATCH} if a
+     *     field has an unexpected value
+     */
     static void check(Path path, MemorySegment file, NodeLayout layout, long seed, int fileIndex) {
         expect(path, "magic", MAGIC, file.get(LONG, 0), Reason.CORRUPT_FILE);
         expect(path, "header CRC", crc(file), file.get(INT, CRC_OFFSET), Reason.CORRUPT_FILE);
@@ -59,7 +64,7 @@ final class NodeFileHeader {
         expect(path, "dimension", layout.dimension(), file.get(INT, 12), Reason.SHAPE_MISMATCH);
         expect(path, "code stride", layout.codeStride(), file.get(INT, 16), Reason.SHAPE_MISMATCH);
         expect(path, "degree", NodeLayout.DEGREE, file.get(INT, 20), Reason.SHAPE_MISMATCH);
-        expect(path, "nodes a file", layout.nodesPerFile(), file.get(INT, 24), Reason.SHAPE_MISMATCH);
+        expect(path, "nodes per file", layout.nodesPerFile(), file.get(INT, 24), Reason.SHAPE_MISMATCH);
         expect(path, "file index", fileIndex, file.get(INT, 28), Reason.CORRUPT_FILE);
         expect(path, "file length", file.byteSize(), file.get(LONG, 32), Reason.CORRUPT_FILE);
         expect(path, "seed", seed, file.get(LONG, 40), Reason.SHAPE_MISMATCH);

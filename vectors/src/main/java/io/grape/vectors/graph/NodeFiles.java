@@ -18,22 +18,23 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Codes and edges of all nodes, in mapped files of a fixed number of nodes, and the number of edges that lead to each.
+ * Stores the quantized codes and neighbor lists of all nodes in fixed-size memory-mapped files, and tracks each
+ * node's in-degree.
  *
- * <p>Threads: linkers write, a node's list under its lock in {@link NodeLocks}; pinned readers read without one. The
- * in-degrees are the linkers' own, on the heap, and counted again after a reopening.
+ * <p>Inserters modify a list under its lock in {@link NodeLocks}. Readers hold a pin and take no lock. In-degrees are
+ * used only by inserters; they are kept on the heap and rebuilt on reopening.
  */
 final class NodeFiles implements AutoCloseable {
     static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
     static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SLOT = INT.varHandle();
     private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(int[].class);
-    /** In a slot: the edge is spare. */
+    /** Slot flag for an edge that any new edge may replace. */
     private static final int SPARE = Integer.MIN_VALUE;
 
     private static final int WRITE_AHEAD_NODES = 1024;
 
-    /** In-degrees come in pages, as nodes do: those of a whole file would be a megabyte for the smallest graph. */
+    /** In-degrees are allocated in pages, because an array per file would cost even the smallest graph a megabyte. */
     private static final int PAGE_BITS = 13;
 
     private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
@@ -52,7 +53,7 @@ final class NodeFiles implements AutoCloseable {
     private volatile int[][] inDegrees = {};
     private int prepared;
     private int withCodes;
-    /** Up to where codes may be written in the last file. */
+    /** Offset in the last file up to which space for codes is allocated. */
     private long preparedCodes;
 
     NodeFiles(Path directory, NodeLayout layout, long seed, DiskBudget budget) {
@@ -70,31 +71,31 @@ final class NodeFiles implements AutoCloseable {
         return layout;
     }
 
-    /** The mapped files; the array is never changed. */
+    /** Returns the file mappings. The array is copy-on-write. */
     @HotPath
     MemorySegment[] memoriesAcquire() {
         return memories;
     }
 
-    /** Addresses at which the mapped files begin; the array is never changed. */
+    /** Returns the base addresses of the file mappings. The array is copy-on-write. */
     @HotPath
     long[] basesAcquire() {
         return bases;
     }
 
-    /** Where a node's code is in {@code AddressSpace.ALL}. */
+    /** Returns the address of a node's code in {@code AddressSpace.ALL}. */
     @HotPath
     long codeAddress(long[] addresses, int node) {
         return addresses[node >>> shift] + NodeLayout.HEADER_BYTES + (long) (node & mask) * codeStride;
     }
 
-    /** Where a node's edges are in {@code AddressSpace.ALL}. */
+    /** Returns the address of a node's neighbor list in {@code AddressSpace.ALL}. */
     @HotPath
     long linksAddress(long[] addresses, int node) {
         return addresses[node >>> shift] + linksOffset + (long) (node & mask) * NodeLayout.LINK_BYTES;
     }
 
-    /** Which of {@link #memoriesAcquire} holds a node. */
+    /** Returns the index in {@link #memoriesAcquire} of the file that contains a node. */
     @HotPath
     int file(int node) {
         return node >>> shift;
@@ -110,27 +111,27 @@ final class NodeFiles implements AutoCloseable {
         return linksOffset + (long) (node & mask) * NodeLayout.LINK_BYTES;
     }
 
-    /** Writes the code of a node that is prepared; the vector is in the space of the codes. */
+    /** Encodes a rotated, centered vector for a node whose code space is allocated. */
     @HotPath
     void writeCode(int node, float[] vector) {
         NodeCode.write(vector, memories[file(node)], codeOffset(node), layout);
     }
 
-    /** The neighbour in a slot, or -1. */
+    /** Returns the neighbor in a slot, or -1 if the slot is empty. */
     @HotPath
     static int neighbour(MemorySegment memory, long links, int slot) {
         return ((int) SLOT.getOpaque(memory, links + ((long) slot << 2)) & ~SPARE) - 1;
     }
 
-    /** Whether a slot holds an edge that may be given up for any other. */
+    /** Returns whether a slot holds an edge that any new edge may replace. */
     @HotPath
     static boolean isSpare(MemorySegment memory, long links, int slot) {
         return (int) SLOT.getOpaque(memory, links + ((long) slot << 2)) < 0;
     }
 
     /**
-     * Copies all slots of a list: one more than the neighbour, 0 for none. Each is read whole, because they are
-     * aligned, as a mixture of old and new ones; vectors spare the checks of 32 single reads.
+     * Copies a neighbor list in bulk, avoiding 32 bounds checks. Each value is the node id plus one, or 0 for an
+     * empty slot. Slots are aligned and cannot tear, but a concurrent update may yield a mix of old and new slots.
      */
     @HotPath
     static void neighbours(MemorySegment memory, long links, int[] into) {
@@ -144,19 +145,22 @@ final class NodeFiles implements AutoCloseable {
         }
     }
 
-    /** Sets a slot, -1 to empty it; whoever reads the neighbour also sees its code. Under the node's lock. */
+    /**
+     * Sets a slot, or clears it if the neighbor is -1. Release ordering makes the neighbor's code visible to readers
+     * of the slot. Requires the node's lock.
+     */
     @HotPath
     static void neighbourRelease(MemorySegment memory, long links, int slot, int neighbour) {
         SLOT.setRelease(memory, links + ((long) slot << 2), neighbour + 1);
     }
 
-    /** As {@link #neighbourRelease}, for an edge that may be given up for any other. */
+    /** Like {@link #neighbourRelease}, but marks the edge as evictable. */
     @HotPath
     static void spareRelease(MemorySegment memory, long links, int slot, int neighbour) {
         SLOT.setRelease(memory, links + ((long) slot << 2), neighbour + 1 | SPARE);
     }
 
-    /** Edges that lead to a node. */
+    /** Returns the number of edges that point to a node. */
     @HotPath
     int inDegree(int node) {
         return (int) COUNT.getOpaque(inDegrees[node >>> PAGE_BITS], node & IN_PAGE);
@@ -167,12 +171,12 @@ final class NodeFiles implements AutoCloseable {
         COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, 1);
     }
 
-    /** As {@link #addInEdge} while there is no other thread. */
+    /** Non-atomic version of {@link #addInEdge} for single-threaded recovery. */
     void countInEdge(int node) {
         inDegrees[node >>> PAGE_BITS][node & IN_PAGE]++;
     }
 
-    /** Counts an edge off, unless it is the last one that leads to the node. */
+    /** Decrements a node's in-degree unless it would reach zero. Returns whether it was decremented. */
     @HotPath
     boolean dropInEdge(int node) {
         int[] counts = inDegrees[node >>> PAGE_BITS];
@@ -183,23 +187,23 @@ final class NodeFiles implements AutoCloseable {
         return false;
     }
 
-    /** Counts an edge off, even the last one. */
+    /** Decrements a node's in-degree unconditionally. */
     @HotPath
     void removeInEdge(int node) {
         COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, -1);
     }
 
-    /** Codes of the nodes below it may be written. Under the graph's lock. */
+    /** Returns the number of nodes whose code space is allocated. Requires the graph's lock. */
     int withCodes() {
         return withCodes;
     }
 
     /**
-     * Makes sure that a node may be written. Under the graph's lock, nodes in order.
+     * Allocates space for a node's code and neighbor list. Must be called in node order, under the graph's lock.
      *
-     * @param nextRowBytes what the files of the next rows take: the first file of a graph leaves it, because rows may have been admitted
-     *     before there was a graph to count
-     * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing changed then
+     * @param nextRowBytes budget that the first graph file must leave free for rows that were accepted before the
+     *     graph existed
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, leaving the graph unchanged
      */
     void prepare(int node, long nextRowBytes) {
         prepareCode(node, nextRowBytes);
@@ -211,13 +215,15 @@ final class NodeFiles implements AutoCloseable {
         }
     }
 
-    /** As {@link #prepare}, for the code alone: zeros for edges that come a minute later would be written to the disk for nothing. */
+    /**
+     * Like {@link #prepare}, but for the code only. Zero-filling a neighbor list long before it is used would cause
+     * needless writeback.
+     */
     void prepareCode(int node, long nextRowBytes) {
         if (files.length == 0 && !budget.fits(layout.fileBytes() + nextRowBytes)) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
-                    "file " + path(0) + " needs " + layout.fileBytes() + " bytes, the next points " + nextRowBytes
-                            + ", and the budget has not both: raise it");
+                    "disk budget exceeded: file " + path(0) + " needs " + layout.fileBytes() + " bytes in addition to " + nextRowBytes + " bytes for new points; raise the budget");
         }
         while (node >>> shift >= files.length) {
             createFile();
@@ -257,7 +263,7 @@ final class NodeFiles implements AutoCloseable {
             MappedFile file = MappedFile.create(path, bytes);
             try {
                 file.zeroFill(0, NodeLayout.HEADER_BYTES);
-                // A vector load at the last code may reach into the links, which must exist by then.
+                // A SIMD load of the last code can extend into the first neighbor list, so allocate that too.
                 file.zeroFill(linksOffset, linksOffset + NodeLayout.LINK_BYTES);
                 NodeFileHeader.write(file.memory(), layout, seed, files.length);
                 add(file);
@@ -276,9 +282,10 @@ final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Maps the files that hold nodes below {@code count}.
+     * Maps the files that contain the first {@code count} nodes.
      *
-     * @throws io.grape.vectors.model.VectorsException CORRUPT_FILE, UNSUPPORTED_VERSION, SHAPE_MISMATCH, IO_FAILED
+     * @throws VectorsException with {@code CORRUPT_FILE}, {@code UNSUPPORTED_VERSION}, {@code SHAPE_MISMATCH} or
+     *     {@code IO_FAILED}
      */
     void open(int count) {
         for (int first = 0; first < count; first += layout.nodesPerFile()) {
@@ -298,9 +305,9 @@ final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Asks the disk for codes and edges of the nodes in {@code [from, to)}.
+     * Checks that the codes and neighbor lists of the nodes in {@code [from, to)} can be read from disk.
      *
-     * @throws io.grape.vectors.model.VectorsException CORRUPT_FILE, naming file and offset, if it does not give them
+     * @throws VectorsException with {@code CORRUPT_FILE}, naming the file and offset, if a read fails
      */
     void requireReadable(int from, int to) {
         for (int node = from; node < to; ) {
@@ -331,8 +338,8 @@ final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Bytes of the files that {@code count} nodes would need beside those that exist. None before the first: points do without a graph
-     * that has no room. Any thread.
+     * Returns the size of the additional files needed for {@code count} nodes. Returns 0 until the first file exists,
+     * because points can be stored without a graph. Thread-safe.
      */
     long newFileBytes(long count) {
         if (files.length == 0) {
@@ -342,12 +349,12 @@ final class NodeFiles implements AutoCloseable {
         return Math.max(0, needed - files.length) * layout.fileBytes();
     }
 
-    /** Gives back what {@link #open} counted, after a close. */
+    /** Releases the disk budget charged by {@link #open}. Call after closing. */
     void releaseAll() {
         budget.release(files.length * layout.fileBytes());
     }
 
-    /** Forces all files, and what the first {@code count} nodes take of them in pieces. */
+    /** Syncs all files, flushing the ranges used by the first {@code count} nodes in chunks. */
     void force(int count) {
         long left = count;
         for (MappedFile file : files) {

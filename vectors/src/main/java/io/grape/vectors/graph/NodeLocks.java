@@ -3,7 +3,7 @@ package io.grape.vectors.graph;
 import io.grape.platform.HotPath;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/** Spin locks for the lists of nodes, shared by nodes whose numbers collide; held for microseconds, by linkers only. */
+/** Striped spin locks that guard neighbor lists. Only inserters acquire them, and hold them for microseconds. */
 final class NodeLocks {
     private static final int STRIPES = 1 << 12;
     private static final int SPACING = 4;

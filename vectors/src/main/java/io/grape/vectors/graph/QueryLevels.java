@@ -5,10 +5,10 @@ import io.grape.vectors.graph.simd.LevelRounding;
 import io.grape.vectors.kernel.Kernels;
 
 /**
- * Rounds the components of a query to whole steps.
+ * Scalar-quantizes a query to integers. Stateless.
  *
- * <p>Adding {@code 1.5 * 2^23} leaves a float no bits behind the point: its low bits are the number, rounded half to even. That is
- * the same one component at a time and many at once, so estimates do not depend on the machine's vectors. Stateless.
+ * <p>Adding {@code 1.5 * 2^23} to a float discards its fraction and leaves the value, rounded half to even, in the
+ * low mantissa bits. Scalar and SIMD code give the same result, so estimates do not depend on the hardware.
  */
 final class QueryLevels {
     private static final float MAGIC = 0x1.8p23f;
@@ -17,9 +17,9 @@ final class QueryLevels {
     private QueryLevels() {}
 
     /**
-     * Writes the levels and returns their sum.
+     * Writes the quantized values to {@code levels} and returns their sum.
      *
-     * @param perStep one over the step; no level exceeds 2^21
+     * @param perStep reciprocal of the step size; no quantized value may exceed 2^21
      */
     @HotPath
     static int round(float[] query, float perStep, int[] levels) {

@@ -6,17 +6,17 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The space in which vectors are coded: rotated, with the mean of the first rows as its origin. Fixed when the first row
- * is linked, and kept with the graph, as every code depends on it. Immutable; any thread.
+ * Rotates and centers vectors before quantization. The centroid is computed when the first row is indexed and is
+ * persisted with the graph, because every code depends on it. Immutable.
  */
 final class QuerySpace {
-    /** Rows count up to so many times the median distance from the mean. */
+    /** A row is an outlier if its distance from the mean exceeds this multiple of the median distance. */
     private static final double FAR = 8;
 
     private final Rotation rotation;
     private final float[] centre;
 
-    /** Takes the mean of some rows, not rotated. */
+    /** Creates a transform from a rotation and an unrotated centroid. */
     QuerySpace(Rotation rotation, float[] centre) {
         this.rotation = rotation;
         this.centre = centre.clone();
@@ -24,18 +24,18 @@ final class QuerySpace {
     }
 
     /**
-     * The mean of the first rows of a graph, which exist. Rows that are far from most others do not count: one of them would move the origin
-     * so far away that the codes of the rest are all alike.
+     * Returns the mean of the training rows, which must exist. Outliers are excluded, because a single one could
+     * shift the centroid so far that all other rows get nearly identical codes.
      */
     static float[] mean(RowVectors rows, GraphConfig config) {
         if (rows.areInverted()) {
-            // A code must tell the length of its row.
+            // Do not center inverted rows: their codes must preserve the norm.
             return new float[config.dimension()];
         }
         BitSet counted = new BitSet();
         counted.set(0, config.firstRows());
         float[] mean = mean(rows, config.dimension(), counted);
-        // One may have hidden another.
+        // Repeat, because one outlier can mask another.
         while (dropFar(rows, mean, counted)) {
             mean = mean(rows, config.dimension(), counted);
         }
@@ -57,7 +57,7 @@ final class QuerySpace {
         return mean;
     }
 
-    /** Returns whether any row was too far from the mean to count; half of them never are. */
+    /** Excludes outliers and returns whether there were any. At least half of the rows remain. */
     private static boolean dropFar(RowVectors rows, float[] mean, BitSet counted) {
         int[] numbers = counted.stream().toArray();
         double[] distances = new double[numbers.length];
@@ -83,7 +83,7 @@ final class QuerySpace {
         return sum;
     }
 
-    /** Moves {@code vector}, padded with zeros, into this space, in place. */
+    /** Rotates and centers a zero-padded vector in place. */
     @HotPath
     void enter(float[] vector) {
         rotation.apply(vector);

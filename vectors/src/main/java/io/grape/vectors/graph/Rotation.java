@@ -6,12 +6,12 @@ import io.grape.vectors.kernel.Kernels;
 import java.util.SplittableRandom;
 
 /**
- * A fixed random rotation, in O(D log D): rounds of random signs and a Walsh-Hadamard transform.
+ * A seeded random rotation computed in O(D log D) by rounds of random sign flips and Walsh-Hadamard transforms. It
+ * preserves distances and spreads a vector's energy evenly over the dimensions, as low-bit quantization requires.
  *
- * <p>Where D is not a power of two, the transform covers the largest power of two below it, at the front in even rounds
- * and at the back in odd ones, so that every component mixes with every other. Orthogonal, so distances stay. After it
- * the components of any vector look alike, which is what codes of few bits need. Each sum is of the same two numbers whatever the
- * width of the machine's vectors, so codes are the same everywhere. Immutable; any thread; works in place.
+ * <p>If D is not a power of two, each transform covers the largest power of two below D, alternating between the
+ * start and the end of the vector so that all dimensions mix. Results are bit-identical at every SIMD width.
+ * Immutable.
  */
 final class Rotation {
     private static final int ROUNDS = 4;
@@ -44,7 +44,10 @@ final class Rotation {
         }
     }
 
-    /** Sums and differences at growing distances: of lanes within a vector first, then of vectors; or one after another. */
+    /**
+     * Applies the Walsh-Hadamard transform. The SIMD path runs butterflies within registers first, then across
+     * registers.
+     */
     @HotPath
     private void transform(float[] vector, int start) {
         int half = 1;

@@ -8,25 +8,29 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Exact squared distance of two scaled rows; equal rows have exactly 0, and it does not matter which comes first. Stateless.
+ * Computes the exact squared distance between two scaled rows. The result is symmetric, and exactly 0 for equal rows.
+ * Stateless.
  *
- * <p>With vectors and without the sum is the same to the last bit: replicas come to use them at different rows, and choose the same edges.
+ * <p>The scalar and SIMD paths are bit-identical, because replicas switch to SIMD at different times and must still
+ * select the same edges.
  */
 public final class RowDistance {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    /** Of a vector of this machine. */
     private static final int STEP = Kernels.vectorBytes();
 
     private static final float LEAST_SCALE = 1e-12f;
     private static final float LARGEST_SCALE = 1e12f;
 
-    /** Of a row whose mirror image can still be squared. */
+    /** Smallest squared norm for which the inverted vector can be squared without overflow. */
     private static final float LEAST_SQUARED_LENGTH = 1e-36f;
 
     private RowDistance() {}
 
-    /** Returns the scale of a row where {@link RowVectors#areInverted}; 0 if it has next to no length, and so no product with anything. */
+    /**
+     * Returns the scale of an {@linkplain RowVectors#areInverted inverted} row: the reciprocal of its squared norm,
+     * or 0 for a near-zero vector.
+     */
     @HotPath
     public static float inverting(long row, int bytes) {
         float squared = ordered(row, 1, row, 0, bytes);
@@ -34,13 +38,13 @@ public final class RowDistance {
     }
 
     /**
-     * Of rows that begin at addresses of {@code AddressSpace.ALL}.
+     * Returns the squared distance between the rows at two addresses in {@code AddressSpace.ALL}.
      *
-     * @param bytes of a row, a multiple of 64
+     * @param bytes row size, a multiple of 64
      */
     @HotPath
     static float squared(long a, float aScale, long b, float bScale, int bytes) {
-        // Always from the smaller scale, so that equal rows are as far from any other, bit by bit.
+        // Order the operands by scale, so that the result is exactly symmetric.
         float least = Math.min(aScale, bScale);
         float most = Math.max(aScale, bScale);
         if (least < LEAST_SCALE || most > LARGEST_SCALE) {
@@ -49,7 +53,10 @@ public final class RowDistance {
         return aScale == least ? ordered(a, aScale, b, bScale, bytes) : ordered(b, bScale, a, aScale, bytes);
     }
 
-    /** {@code aScale^2 |a - (bScale / aScale) b|^2}: one multiplication for a component instead of two. */
+    /**
+     * Computes {@code aScale^2 |a - (bScale / aScale) b|^2}, which needs one multiplication per dimension instead of
+     * two.
+     */
     @HotPath
     private static float ordered(long a, float aScale, long b, float bScale, int bytes) {
         float ratio = bScale / aScale;
@@ -59,7 +66,10 @@ public final class RowDistance {
         return aScale * aScale * sum;
     }
 
-    /** The lane that begins at a byte, and those so many bytes apart from it, folded as those of a vector are: halves are added to halves. */
+    /**
+     * Emulates the SIMD summation order. Recursively adds the lane at byte offset {@code lane} and every lane a
+     * multiple of the stride after it.
+     */
     @HotPath
     private static float byRatio(long a, long b, float ratio, int bytes, int lane, int apart) {
         if (apart < STEP) {
@@ -78,7 +88,7 @@ public final class RowDistance {
         return even + odd;
     }
 
-    /** Of rows whose squares, or whose ratio, a float does not hold. */
+    /** Fallback for extreme scales, whose square or ratio would overflow or underflow a float. */
     @HotPath
     private static float scaled(long a, float aScale, long b, float bScale, int bytes) {
         return Kernels.usesVectors()

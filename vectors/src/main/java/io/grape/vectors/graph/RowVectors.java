@@ -5,60 +5,62 @@ import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /**
- * The exact vectors of the rows, as the store keeps them: padded with zeros to 64 bytes, off-heap. The graph compares
- * {@code scale * vector}, so that a cosine store need not keep normalised copies. Any thread that is pinned.
+ * The graph's view of the store's full-precision vectors, which are off-heap and zero-padded to a multiple of 64
+ * bytes. The graph compares {@code scale * vector}, so a cosine store needs no normalized copies. Usable from any
+ * thread that holds a reader pin.
  */
 public interface RowVectors {
-    /** What {@link #isLiveAt} takes for the present. */
+    /** Sequence number that denotes the latest state in {@link #isLiveAt}. */
     long NOW = Long.MAX_VALUE;
 
-    /** Rows that {@link #areMostlyDead} looks at, at most. */
+    /** Maximum sample size of {@link #areMostlyDead}. */
     int SAMPLED_ROWS = 16_384;
 
-    /** Rows that exist; none is ever removed or changed. */
+    /** Returns the number of rows. Rows are append-only. */
     long rowCount();
 
-    /** Bytes of the files that the next rows need: whoever admitted them counts on the room. */
+    /** Returns the disk space that must stay available for the files of the next rows. */
     default long nextFileBytes() {
         return 0;
     }
 
-    /** Where a row's vector starts in {@code AddressSpace.ALL}. */
+    /** Returns the address of a row's vector in {@code AddressSpace.ALL}. */
     long address(int row);
 
-    /** What its components are multiplied by. */
+    /** Returns the factor by which a row's vector is multiplied. */
     float scale(int row);
 
     /**
-     * Whether the scale is one over the squared length, and searches ask for the largest inner product. That mirrors every row in the unit sphere:
-     * long rows, which are the answers, come to lie near each other, and a graph by their Euclidean distances leads a search by inner products from one to
-     * the next (Zhou, Tan, Xu and Li, "Moebius transformation for fast inner product search on graph", NeurIPS 2019).
+     * Returns whether rows are inverted in the unit sphere (scaled by the reciprocal of their squared norm) for
+     * maximum inner product search. Inversion brings large-norm vectors, which are the likely results, close
+     * together, so that a Euclidean graph can guide an inner product search. See Zhou, Tan, Xu and Li, "Moebius
+     * transformation for fast inner product search on graph", NeurIPS 2019.
      */
     default boolean areInverted() {
         return false;
     }
 
-    /** Length of a padded vector. */
+    /** Returns the size of a padded vector. */
     int strideBytes();
 
-    /** Last operation that readers see. */
+    /** Returns the sequence number of the last operation visible to readers. */
     long sequence();
 
     /**
-     * Reads ahead what {@link #address}, {@link #scale} and {@link #isLiveAt} lead to: called for some rows before the first of them is
-     * needed, it has the machine fetch them side by side.
+     * Prefetches the data behind {@link #address}, {@link #scale} and {@link #isLiveAt}. Call it for a batch of rows
+     * so that their cache misses overlap.
      *
-     * @return what was read, so that reading it is not left out
+     * @return a value that the caller must store, so that the JIT cannot eliminate the loads
      */
     long touch(int row);
 
-    /** Whether the row was neither replaced nor deleted up to an operation. */
+    /** Returns whether the row is neither replaced nor deleted as of {@code sequence}. */
     boolean isLiveAt(int row, long sequence);
 
-    /** The operation that replaced or deleted the row; {@link #NOW} while there was none. */
+    /** Returns the sequence number at which the row was replaced or deleted, or {@link #NOW} if it is live. */
     long endedAt(int row);
 
-    /** Whether most rows from a number on are dead as of an operation, by a sample of them. */
+    /** Estimates by sampling whether most rows from {@code first} onwards are deleted as of {@code sequence}. */
     default boolean areMostlyDead(int first, long sequence) {
         long end = rowCount();
         long step = 1 + (end - first) / SAMPLED_ROWS;
@@ -71,13 +73,13 @@ public interface RowVectors {
         return 2 * dead > looked;
     }
 
-    /** The operation that appended the row; rises with the row's number. */
+    /** Returns the sequence number at which the row was appended. Increases with the row number. */
     long createdAt(int row);
 
-    /** A number that tells this row from one of another store. */
+    /** Returns a hash that distinguishes this row from rows of other stores. */
     long fingerprint(int row);
 
-    /** Copies a scaled vector, and zeros behind it. */
+    /** Copies a row's scaled vector and zero-fills the rest of the array. */
     @HotPath
     default void copy(int row, int dimension, float[] into) {
         long at = address(row);

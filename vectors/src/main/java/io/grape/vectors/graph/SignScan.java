@@ -10,11 +10,14 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Bounds squared distances from below by the signs of long codes, so that the levels of what is far away are never read.
+ * Computes probabilistic lower bounds on squared distances from binary codes, so that distant candidates are pruned
+ * without reading their 4-bit codes.
  *
- * <p>The query is rounded to {@value #LEVELS} levels and laid out in {@value #PLANES} planes of bits, two's complement, so that a product with signs is a sum of
- * counted bits. So few levels add a twentieth to the error that signs have anyway; the bounds allow for what they add for the query at hand.
- * Owned by one thread; {@link #prepare} fixes the query.
+ * <p>The query is quantized to {@value #LEVELS} levels and stored as {@value #PLANES} two's complement bit planes, so
+ * a dot product is a weighted sum of popcounts. This adds about 5% to the error of the binary codes, and the bounds
+ * account for it per query.
+ *
+ * <p>Not thread-safe. Call {@link #prepare} before scoring.
  */
 final class SignScan {
     private static final int STEP = Kernels.vectorBytes();
@@ -23,14 +26,17 @@ final class SignScan {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
     private static final int PLANES = 3;
     private static final int LEVELS = 1 << PLANES;
-    /** Standard deviations from one level to the next: loses least of a normal variable, some 4 % of its variance. */
+    /**
+     * Step size in standard deviations. Minimizes the quantization loss for a normal distribution, at about 4% of the
+     * variance.
+     */
     private static final float LEVEL_WIDTH = 0.62f;
 
-    /** What a share of the query's variance that is lost adds to the variance of an estimate by signs. */
+    /** Converts the query's relative quantization loss into the relative increase in an estimate's variance. */
     private static final double LOSS_WEIGHT = Math.PI / (Math.PI - 2);
 
     private static final int FRACTION_BITS = 16;
-    /** Standard errors below the estimate where the bound is: of twenty distances one is lower. */
+    /** Distance of the bound below the estimate, in standard errors: a one-sided 95% confidence bound. */
     private static final float ERRORS = 1.65f;
 
     private final int planeBytes;
@@ -38,7 +44,7 @@ final class SignScan {
     private final int levelOffset;
     private final int strideBytes;
     private final MemorySegment planes;
-    /** A multiple of 64 of them; those behind the query stay zero. */
+    /** The quantized query, zero-padded to a multiple of 64. */
     private final int[] levels;
 
     private final long[] products = new long[NodeLayout.DEGREE];
@@ -52,7 +58,7 @@ final class SignScan {
 
     SignScan(NodeLayout layout, Arena arena) {
         int vectors = (layout.signBytes() + STEP - 1) / STEP;
-        // What a vector reads behind the signs is counted against bits that are zero.
+        // The planes are zero-padded, which masks the bytes that a SIMD load reads past the binary code.
         this.planeBytes = vectors * STEP;
         this.factorOffset = layout.signFactorOffset();
         this.levelOffset = layout.levelOffset();
@@ -62,10 +68,10 @@ final class SignScan {
     }
 
     /**
-     * Fixes a rotated, centred query.
+     * Sets the query, which must already be rotated and centered.
      *
-     * @param query   its components in whole steps, at most 127 of them
-     * @param squared its squared length
+     * @param query quantized values in [-127, 127], in units of {@code step}
+     * @param squared squared norm of the query
      */
     @HotPath
     void prepare(int[] query, float step, float squared) {
@@ -76,17 +82,17 @@ final class SignScan {
                 planes.set(LONG, (long) plane * planeBytes + first / Byte.SIZE, bits(first, plane));
             }
         }
-        // Scaled so, the levels are the query and something at right angles to it: estimates have no bias.
+        // This scale makes the quantization error orthogonal to the query, so estimates are unbiased.
         float scale = ofQuery / Math.max(1, dot(query, levels));
         float lost = Math.max(0, scale * scale * dot(levels, levels) / ofQuery - 1);
         squaredLength = squared;
         allowance = ERRORS * (float) Math.sqrt(squared * (1 + LOSS_WEIGHT * lost));
-        // <q, s> is twice the sum over the components above zero, less the sum of all.
+        // <q, s> is twice the sum of q over the set bits, minus the sum of all of q.
         twoSteps = 2 * step * scale;
         half = sum / 2f;
     }
 
-    /** Writes the levels and returns their sum. */
+    /** Quantizes the query into {@link #levels} and returns their sum. */
     @HotPath
     private int round(int[] query, float width) {
         int perLevel = (int) ((1 << FRACTION_BITS) / width);
@@ -108,7 +114,7 @@ final class SignScan {
         return sum;
     }
 
-    /** One bit of 64 levels. */
+    /** Packs one bit from each of 64 quantized values into a word. */
     @HotPath
     private long bits(int first, int plane) {
         if (Kernels.usesVectors()) {
@@ -122,10 +128,11 @@ final class SignScan {
     }
 
     /**
-     * Moves those to the front whose distance may be below a threshold, and reads their levels ahead.
+     * Filters candidates in place, retaining those whose lower bound is below the threshold, and prefetches their
+     * 4-bit codes.
      *
-     * @param addresses of their codes, which are moved alike
-     * @return how many there are
+     * @param addresses code addresses of the candidates, filtered in the same way
+     * @return the number of candidates retained
      */
     @HotPath
     int keepNearer(int[] candidates, long[] addresses, int count, float threshold) {
@@ -134,7 +141,7 @@ final class SignScan {
         for (int i = 0; i < count; i++) {
             candidates[kept] = candidates[i];
             addresses[kept] = addresses[i];
-            // What cannot be compared is kept.
+            // A NaN bound is retained.
             kept += lower[i] >= threshold ? 0 : 1;
         }
         touched = AddressSpace.touch(addresses, kept, levelOffset, strideBytes);
@@ -142,9 +149,9 @@ final class SignScan {
     }
 
     /**
-     * Returns lower bounds of the distances of the codes at some addresses, but for one in twenty.
+     * Computes a 95% confidence lower bound on the distance of each code.
      *
-     * @return its own array, valid until the next call
+     * @return an internal array that is valid until the next call
      */
     @HotPath
     float[] bounds(long[] addresses, int count) {
@@ -166,7 +173,7 @@ final class SignScan {
         return bounds;
     }
 
-    /** The product with the signs at an address, word by word. */
+    /** Returns the dot product of the quantized query and the binary code at the given address. */
     @HotPath
     private long product(long code) {
         long total = 0;
@@ -184,7 +191,7 @@ final class SignScan {
         return Long.bitCount(signs & planes.get(LONG, plane));
     }
 
-    /** What was read ahead, so that reading it is not left out. */
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
     long touched() {
         return touched;
     }

@@ -17,15 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A graph over the rows 0, 1, 2... of a store, as far as they were linked.
+ * A single-layer proximity graph over a prefix of a store's rows. Node ids are row numbers.
  *
- * <p>Distances are squared Euclidean; rows are scaled for other metrics, see {@link RowVectors}. Threads: each {@link Linker} and
- * the one {@link GraphSweep} belong to a thread; searches by pinned readers meanwhile, each with a {@link
- * GraphSearcher}. The graph is derived state: {@link #checkpoint} makes it durable, and what is damaged or was built otherwise is built again.
+ * <p>Distances are squared Euclidean; other metrics are supported by scaling rows, see {@link RowVectors}. The graph
+ * is derived state: {@link #checkpoint} makes it durable, and it is rebuilt if it is corrupt or its parameters have
+ * changed.
+ *
+ * <p>Each {@link Linker} and the single {@link GraphSweep} are confined to a thread. Readers search concurrently,
+ * each holding a pin and using its own {@link GraphSearcher}.
  */
 public final class VectorGraph implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(VectorGraph.class);
-    /** Operations from one mark to the next, at least, and as a part of the rows. */
+    /**
+     * Minimum number of operations between consolidation barriers. The interval grows with the number of indexed
+     * rows.
+     */
     private static final long LEAST_OPERATIONS = 64;
 
     private static final int ROWS_DIVISOR = 16;
@@ -50,12 +56,12 @@ public final class VectorGraph implements AutoCloseable {
     private boolean surveyed;
     private volatile LostNodes lost = LostNodes.NONE;
     private final CodeChecks checks;
-    /** What the codes of an opened graph are compared with before anything is linked. */
+    /** Holds the expected code checksums until a reopened graph has been verified. */
     private volatile @Nullable GraphManifest checked;
     private volatile long linked;
     private volatile long retired;
     private volatile long mark = LEAST_OPERATIONS;
-    /** Rows that are older are linked as of this operation. */
+    /** Rows appended before this sequence number are inserted as of it. */
     private volatile long since;
 
     private VectorGraph(Path directory, GraphConfig config, RowVectors rows, DiskBudget budget) {
@@ -70,10 +76,11 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Opens the graph of a directory at its last checkpoint, or begins an empty one, also where the one there is damaged
-     * or belongs to other rows; a warning says why.
+     * Opens the graph at its last checkpoint, or creates an empty one. A graph that is corrupt or does not match the
+     * store is discarded with a warning.
      *
-     * @throws VectorsException IO_FAILED, DISK_FULL; what there is stays as it is then
+     * @throws VectorsException with {@code IO_FAILED} or {@code DISK_FULL}; these errors do not cause the graph to be
+     *     discarded
      */
     public static VectorGraph open(Path directory, GraphConfig config, RowVectors rows, DiskBudget budget) {
         if (GraphManifest.exists(directory)) {
@@ -87,32 +94,32 @@ public final class VectorGraph implements AutoCloseable {
                 if (e.reason() == Reason.IO_FAILED || e.reason() == Reason.DISK_FULL) {
                     throw e;
                 }
-                LOGGER.warn("graph of {} is built again: {}", directory, e.getMessage());
+                LOGGER.warn("Rebuilding graph index: directory={} reason=\"{}\"", directory, e.getMessage());
             }
         }
         discard(directory);
         return new VectorGraph(directory, config, rows, budget);
     }
 
-    /** Whether a directory holds the checkpoint of a graph. */
+    /** Returns whether the directory contains a graph checkpoint. */
     public static boolean exists(Path directory) {
         return GraphManifest.exists(directory);
     }
 
     private void restore(GraphManifest manifest) {
-        // The store may be at an earlier state; what it has of these rows must be the same.
+        // The store may be behind the graph, but the rows that they share must match.
         GraphManifest.Progress progress = manifest.progress();
         int upTo = (int) Math.min(progress.indexed(), rows.rowCount());
         if (upTo < config.firstRows()
                 || rows.fingerprint(0) != manifest.fingerprints().first()
                 || (upTo == progress.indexed()
                         && rows.fingerprint(upTo - 1) != manifest.fingerprints().last())) {
-            throw new VectorsException(Reason.SHAPE_MISMATCH, "the graph belongs to other rows than the store has");
+            throw new VectorsException(Reason.SHAPE_MISMATCH, "graph does not match the rows in the store");
         }
         nodes.open(upTo);
         entries.restore(manifest.entries(), upTo, progress.offered());
         if (entries.count() == 0) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "the graph has no node to start from");
+            throw new VectorsException(Reason.CORRUPT_FILE, "graph has no entry point");
         }
         growth.restore(manifest.growth().sum(), manifest.growth().samples());
         makeSpace(manifest.centre());
@@ -129,7 +136,7 @@ public final class VectorGraph implements AutoCloseable {
         indexed = upTo;
     }
 
-    /** Finds out what the lists are, as they are not those of the state that is opened. */
+    /** Runs crash recovery on neighbor lists that may be ahead of the recovered state. */
     private void survey(int upTo) {
         changes.begin();
         try {
@@ -142,7 +149,7 @@ public final class VectorGraph implements AutoCloseable {
             changes.end();
         }
         LOGGER.info(
-                "graph of {} changed after its checkpoint: {} of {} nodes are linked again",
+                "Recovering graph modified after its checkpoint: directory={} nodesToReinsert={} nodes={}",
                 directory,
                 lost.count(),
                 upTo);
@@ -154,47 +161,47 @@ public final class VectorGraph implements AutoCloseable {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot clean " + directory, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot delete graph files in " + directory, e);
         }
     }
 
-    /** Components of a vector in the space of the codes. */
+    /** Returns the dimension of transformed vectors, including padding. */
     public int codedDimension() {
         return nodes.layout().paddedDimension();
     }
 
     /**
-     * Moves a vector of {@link #codedDimension} components, zeros behind its own, into the space of the codes, in place. Any thread, once
-     * a row is linked.
+     * Rotates and centers a vector in place. The vector must be zero-padded to {@link #codedDimension}. Thread-safe,
+     * but requires at least one indexed row.
      */
     @HotPath
     public void enter(float[] vector) {
         space().enter(vector);
     }
 
-    /** How it is built. */
+    /** Returns the construction parameters. */
     public GraphConfig config() {
         return config;
     }
 
-    /** Bytes of new files that linking rows below {@code rowCount} would need. Any thread. */
+    /** Returns the size of the additional files needed to index {@code rowCount} rows. Thread-safe. */
     public long newFileBytes(long rowCount) {
         return nodes.newFileBytes(rowCount);
     }
 
-    /** Rows below this are in the graph, or were dead when their turn came. */
+    /** Returns the number of leading rows that have been inserted, or skipped as deleted. */
     @HotPath
     public int indexedAcquire() {
         return indexed;
     }
 
-    /** Nodes that were linked and not taken out again. Any thread; not a snapshot. */
+    /** Returns the number of nodes inserted and not yet removed. Thread-safe, but approximate during updates. */
     @HotPath
     public long nodeCount() {
         return linked - retired;
     }
 
-    /** Adds nodes that an opened graph turned out to have. */
+    /** Adds nodes found during recovery to the node count. */
     synchronized void addLinked(long count) {
         linked += count;
     }
@@ -203,14 +210,16 @@ public final class VectorGraph implements AutoCloseable {
         retired += count;
     }
 
-    /** A linker, for one thread. */
+    /** Creates an inserter for use by one thread. */
     public synchronized Linker newLinker() {
         Linker linker = new Linker(this, nodes, locks, rows);
         linkers.add(linker);
         return linker;
     }
 
-    /** What keeps the graph in shape; one at a time, for the thread of a linker. */
+    /**
+     * Creates the maintenance task, which must run on the given inserter's thread. Only one may be in use at a time.
+     */
     public GraphSweep newSweep(Linker linker) {
         return new GraphSweep(this, linker, nodes, rows);
     }
@@ -219,7 +228,10 @@ public final class VectorGraph implements AutoCloseable {
         linkers.remove(linker);
     }
 
-    /** The next row to link, or -1: none is there, or the lists of an opened graph are not counted yet. */
+    /**
+     * Claims the next row to insert. Returns -1 if no row is ready, the barrier blocks it, or the graph is still
+     * being verified.
+     */
     synchronized int claim(Linker linker) {
         int node = claimed;
         if (!counted || node >= rows.rowCount() || node == Integer.MAX_VALUE) {
@@ -243,7 +255,7 @@ public final class VectorGraph implements AutoCloseable {
         return node;
     }
 
-    /** Ends what {@link #claim} began. */
+    /** Completes an insertion started by {@link #claim}. */
     synchronized void complete(Linker linker, boolean isLinked, double grown) {
         if (isLinked) {
             linked++;
@@ -260,26 +272,30 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * As of which operation rows from a number on are linked, if they are older than that: as of their own, unless most of them have died
-     * since, as where few points are replaced faster than rows are linked. Linking those would only be work.
+     * Returns the current sequence number if most rows from {@code first} onwards are already deleted, otherwise 0.
+     * Inserting as of that number skips the deleted rows, which saves work when points are overwritten faster than
+     * they are indexed.
      */
     private long beginning(int first) {
         long sequence = rows.sequence();
         return rows.areMostlyDead(first, sequence) ? sequence : 0;
     }
 
-    /** As of which operation a row is linked: what is dead by then gets no edge. */
+    /** Returns the sequence number as of which a row is inserted. Rows deleted by then get no edges. */
     @HotPath
     long linksAsOf(int row) {
         return Math.max(since, rows.createdAt(row));
     }
 
-    /** The operation as of which is looked next whether a sweep is due; rows behind it wait for that. */
+    /**
+     * Returns the sequence number of the next consolidation check. Later rows are not inserted until the barrier
+     * advances.
+     */
     long mark() {
         return mark;
     }
 
-    /** Whether all rows up to the mark are linked, and no other. */
+    /** Returns whether exactly the rows up to the barrier have been indexed. */
     synchronized boolean isMarkReached() {
         return rows.sequence() >= mark
                 && claimed == indexed
@@ -287,12 +303,15 @@ public final class VectorGraph implements AutoCloseable {
                 && (claimed >= rows.rowCount() || rows.createdAt(claimed) > mark);
     }
 
-    /** Whether rows wait for the mark to be passed. */
+    /** Returns whether the next row is waiting for the barrier to advance. */
     synchronized boolean isMarkWaitedFor() {
         return claimed < rows.rowCount() && rows.createdAt(claimed) > mark;
     }
 
-    /** Goes on to a later mark, the first from an operation on; to the present if the linkers are far behind and most of what waits is dead. */
+    /**
+     * Advances to the first later barrier at or after the given sequence number. Skips to the current sequence number
+     * if the backlog is large and mostly deleted.
+     */
     synchronized void passMark(long operation) {
         long step = Math.max(LEAST_OPERATIONS, indexed / ROWS_DIVISOR);
         mark += step * Math.max(1, Math.ceilDiv(operation - mark, step));
@@ -309,7 +328,10 @@ public final class VectorGraph implements AutoCloseable {
         space = new QuerySpace(rotation, padded);
     }
 
-    /** Makes the graph durable as it is now. Any thread that is pinned or the writer; searches and linkers go on. */
+    /**
+     * Makes the graph durable while searches and insertions continue. The caller must be the writer or hold a reader
+     * pin.
+     */
     public void checkpoint() {
         synchronized (checkpointing) {
             GraphManifest manifest = manifest();
@@ -321,7 +343,7 @@ public final class VectorGraph implements AutoCloseable {
         }
     }
 
-    /** Lets the next opening begin an empty graph. */
+    /** Deletes the manifest, so that the graph is rebuilt when next opened. */
     void forgetCheckpoint() {
         synchronized (checkpointing) {
             GraphManifest.delete(directory);
@@ -330,14 +352,15 @@ public final class VectorGraph implements AutoCloseable {
 
     private synchronized @Nullable GraphManifest manifest() {
         int upTo = indexed;
-        // While nodes are lost, the one before stays: it knows which codes were there.
+        // Keep the previous manifest until all unreachable nodes are reinserted, because it has the checksums of the
+        // original codes.
         if (upTo < config.firstRows() || !counted || lost.count() > 0) {
             return null;
         }
         changes.cut();
         int[] starts = new int[entries.count()];
         for (int i = 0; i < starts.length; i++) {
-            // With several linkers an entry may be newer than the prefix that is complete; an opening drops it.
+            // With concurrent inserters, an entry point may be beyond the indexed prefix. Recovery drops it.
             starts[i] = entries.node(i);
         }
         return new GraphManifest(
@@ -350,9 +373,10 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Compares the codes of the chunk that begins at a node with what the checkpoint says of them.
+     * Verifies the chunk of codes that starts at {@code first} against the checkpoint.
      *
-     * @return nodes that it has below {@link #indexedAcquire} if they do not match, else 0
+     * @return the number of indexed nodes in the chunk if its checksum differs; 0 if it matches or no chunk starts
+     *     there
      */
     int damagedCodes(int first) {
         GraphManifest manifest = checked;
@@ -366,7 +390,10 @@ public final class VectorGraph implements AutoCloseable {
                 : Math.min(count, indexed - first);
     }
 
-    /** Whether the lists were counted at the opening, which was before any thread had the graph. */
+    /**
+     * Returns whether a reachability check rebuilt the in-degrees during opening. Set before the graph is shared with
+     * other threads.
+     */
     boolean isSurveyed() {
         return surveyed;
     }
@@ -380,7 +407,7 @@ public final class VectorGraph implements AutoCloseable {
         counted = true;
     }
 
-    /** Nodes that searches have to look at beside the graph. */
+    /** Returns the nodes that searches must score directly because the graph may not reach them. */
     @HotPath
     public LostNodes lostAcquire() {
         return lost;
@@ -394,7 +421,7 @@ public final class VectorGraph implements AutoCloseable {
         return changes;
     }
 
-    /** Whether lists may have changed since the last checkpoint. Any thread. */
+    /** Returns whether neighbor lists may have changed since the last checkpoint. Thread-safe. */
     public boolean isChanged() {
         return changes.isSet();
     }
@@ -417,19 +444,19 @@ public final class VectorGraph implements AutoCloseable {
         return nodes;
     }
 
-    /** Whether searches ask for the largest inner product. */
+    /** Returns whether searches maximize the inner product. */
     @HotPath
     boolean isOfProducts() {
         return rows.areInverted();
     }
 
-    /** There is one as soon as a row is linked. */
+    /** Returns the transform, which exists once a row has been indexed. */
     @HotPath
     QuerySpace space() {
         return requireNonNull(space);
     }
 
-    /** Unmaps everything. No reader and no linker may be at work. */
+    /** Unmaps all files. No search or insertion may be in progress. */
     @Override
     public void close() {
         nodes.close();

@@ -1,17 +1,20 @@
 /**
- * The graph index: for each point a list of up to 32 neighbours, and a 4-bit code by which searches estimate distances.
+ * The graph index. Each node has up to 32 neighbors and a 4-bit quantized code from which searches estimate
+ * distances. Start with {@link VectorGraph}.
  *
- * <p>Sources: codes and estimator after extended RaBitQ (Gao et al., SIGMOD 2025), neighbour selection after HNSW and
- * DiskANN (Malkov and Yashunin 2018; Subramanya et al., NeurIPS 2019), repair after deletions after FreshDiskANN (Singh
- * et al. 2021). Linkers add nodes; any pinned reader searches meanwhile. Nothing here knows ids of points, versions or
- * payloads: nodes are row numbers of the store, and exact vectors are read from its rows.
+ * <p>Inserters add nodes while readers search concurrently; both hold a reader pin, which keeps the files mapped.
+ * Node ids are the store's row numbers, and full-precision vectors are read from the store. This package does not
+ * deal with point ids, versions or payloads.
+ *
+ * <p>Quantization follows extended RaBitQ (Gao et al., SIGMOD 2025). Neighbor selection follows HNSW (Malkov and
+ * Yashunin 2018) and DiskANN (Subramanya et al., NeurIPS 2019). Consolidation of deletions follows FreshDiskANN
+ * (Singh et al. 2021).
  *
  * <table>
- * <caption>Other names for what is here</caption>
- * <tr><td>degree, 32</td><td>2M in HNSW, R in DiskANN</td></tr>
- * <tr><td>beam</td><td>ef, efSearch; L in DiskANN</td></tr>
- * <tr><td>build beam</td><td>efConstruction</td></tr>
- * <tr><td>sweep</td><td>consolidation in FreshDiskANN</td></tr>
+ *   <caption>Equivalent parameters</caption>
+ *   <tr><td>MAX_DEGREE</td><td>2M in HNSW, R in DiskANN</td></tr>
+ *   <tr><td>ef</td><td>efSearch in HNSW, L in DiskANN</td></tr>
+ *   <tr><td>efConstruction</td><td>beamWidth in Lucene</td></tr>
  * </table>
  */
 @NullMarked

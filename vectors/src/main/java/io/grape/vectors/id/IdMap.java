@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Id to row, for one store.
+ * Maps point ids to rows for one store.
  *
- * <p>Growth without a pause: at {@value #GROW_AT_PERCENT} % of its size a map twice as large is made and filled by a
- * thread of its own ({@link IdMapGrowth}). Then every operation of the writer goes to both maps and copies a few of the rows that
- * are left; when there are none the larger map is swapped in, and the old one is
- * closed and deleted behind the last pinned reader, again by a thread of its own.
+ * <p>The map is resized incrementally. At {@value #GROW_AT_PERCENT}% load, a background {@link IdMapGrowth} creates
+ * and fills a map of twice the capacity. The writer then applies each operation to both maps and copies a few of the
+ * remaining rows each time. When none remain, the new map is swapped in. The old one is deleted in the background
+ * once no reader pins it.
  *
- * <p>Threads: one writer; {@code get} for any pinned reader.
+ * <p>Single writer. Any reader that holds a pin may call {@link #get}.
  */
 public final class IdMap implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdMap.class);
@@ -52,12 +52,12 @@ public final class IdMap implements AutoCloseable {
     private long copied;
     private int copyStep;
     private long retryAt;
-    /** Entries of the map in use, or of the larger one whose room is taken. */
+    /** Capacity of the current map, or of the next map once its disk space is reserved. */
     private volatile long provided;
 
     private int generation;
 
-    /** Takes over an opened map file; see {@link IdMapOpener}. */
+    /** Takes ownership of an open map file; see {@link IdMapOpener}. */
     IdMap(IdMapFile current, int generation, IdMapOpener opener) {
         this.current = current;
         this.generation = generation;
@@ -68,13 +68,16 @@ public final class IdMap implements AutoCloseable {
         this.rows = opener.rows();
     }
 
-    /** Finds the row of a point; the entry is set only if it returns true. Pinned readers and the writer. */
+    /**
+     * Looks up a point and returns whether it exists. Fills {@code using} only if it does. For the writer and pinned
+     * readers.
+     */
     @HotPath
     public boolean get(PointKey key, RowEntry using) {
         return current.map().getUsing(key, using) != null;
     }
 
-    /** Sets the row of a point. Writer only. */
+    /** Sets the row of a point. Writer thread only. */
     @HotPath
     public void put(PointKey key, RowEntry entry) {
         if (larger != null) {
@@ -84,11 +87,11 @@ public final class IdMap implements AutoCloseable {
     }
 
     /**
-     * Sets the row of a point and reads what it was before: one look-up for what {@link #get} and {@link #put} take two for. Writer only.
+     * Sets the row of a point and reads its previous row in a single lookup. Writer thread only.
      *
-     * @param entry  the new row
-     * @param before set if there was one; another object than {@code entry}
-     * @return whether there was one
+     * @param entry the new row
+     * @param before receives the previous row, if any; must not be the same object as {@code entry}
+     * @return whether the point existed
      */
     @HotPath
     public boolean replace(PointKey key, RowEntry entry, RowEntry before) {
@@ -120,33 +123,35 @@ public final class IdMap implements AutoCloseable {
     }
 
     private static IllegalStateException neitherFoundNorAbsent() {
-        return new IllegalStateException("a key of the id map is neither found nor absent");
+        return new IllegalStateException("id map query returned neither a present nor an absent entry");
     }
 
-    /** Forgets a point. Writer only. */
+    /** Removes a point. Writer thread only. */
     @HotPath
     public void remove(PointKey key) {
         if (larger != null) {
             larger.map().remove(key);
         } else if (growth != null) {
-            // Its row may have been copied already.
+            // The resize task may already have copied this point.
             removed.addLong(key.idMost());
             removed.addLong(key.idLeast());
         }
         current.map().remove(key);
     }
 
-    /** Points in the map. */
+    /** Returns the number of points in the map. */
     public long size() {
         return current.map().longSize();
     }
 
-    /** Entries the current map was made for. */
+    /** Returns the number of entries that the current map was sized for. */
     public long entries() {
         return current.entries();
     }
 
-    /** Bytes of the larger maps that so many points would need, beyond those whose room is taken. Any thread. */
+    /**
+     * Returns the additional disk space that resizing would need to hold {@code points} points in total. Thread-safe.
+     */
     @HotPath
     public long newFileBytes(long points) {
         long bytes = 0;
@@ -157,28 +162,28 @@ public final class IdMap implements AutoCloseable {
     }
 
     /**
-     * Lets the first map be opened also while the JVM shuts down. Chronicle would add its shutdown hook then, which is refused, and its classes
-     * would be of no use any more; this adds the hook without loading them. Any thread.
+     * Registers Chronicle's shutdown hook early, without loading Chronicle Map. Otherwise, opening the first map
+     * during JVM shutdown would fail to register the hook and leave Chronicle's classes unusable. Thread-safe.
      */
     public static void prepareProcess() {
         PriorityHook.add(0, () -> {});
     }
 
-    /** Which file of the directory is in use: raised by each growth. */
+    /** Returns the number of the current map file, which increases with each resize. */
     public int generation() {
         return generation;
     }
 
     /**
-     * Does a bounded bit of growth if there is any to do. The writer calls it before it applies an operation, when maps
-     * and rows agree.
+     * Performs a bounded amount of resize work, if any is due. The writer calls this before each operation, while the
+     * map and the rows are consistent.
      */
     @HotPath
     public void advance(long liveCount) {
         if (larger != null) {
             copySome(larger);
         } else if (growth != null) {
-            // Waiting is the last resort: points arrive faster than a file can be made.
+            // Block only as a last resort, when points arrive faster than the new file can be created.
             if (growth.isDone() || liveCount * 100 >= current.entries() * WAIT_AT_PERCENT) {
                 adopt(growth, liveCount);
             }
@@ -188,9 +193,10 @@ public final class IdMap implements AutoCloseable {
     }
 
     /**
-     * Makes sure that one more point has a place. The writer calls it behind {@link #advance}; a point that is removed needs none.
+     * Ensures capacity for one more point. The writer calls this after {@link #advance}, except for removals.
      *
-     * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL when the map is nearly full and cannot be grown
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL} if the map is nearly full and cannot
+     *     be resized
      */
     @HotPath
     public void requireRoom(long liveCount) {
@@ -202,8 +208,8 @@ public final class IdMap implements AutoCloseable {
     private void growIfThereIsRoom(long liveCount) {
         retryAt = liveCount + current.entries() / RETRIES_PER_MAP;
         if (!budget.fits(2 * current.entries() * IdMapFile.ESTIMATED_BYTES_PER_ENTRY + rows.nextFileBytes())) {
-            // It still has places, and rows that were admitted need the room.
-            warnNotGrown("little is left of the budget");
+            // The map still has free entries, and rows already accepted need the remaining budget.
+            warnNotGrown("insufficient disk budget");
             return;
         }
         try {
@@ -220,19 +226,19 @@ public final class IdMap implements AutoCloseable {
         return begun;
     }
 
-    /** Tries for each point, because there may be room by now. */
+    /** Resizes synchronously. Retried for every point, because space may have been freed. */
     private void growNow(long liveCount) {
         IdMapGrowth begun = growth;
         adopt(begun == null ? grow() : begun, liveCount);
         if (larger == null) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
-                    "the id map " + current.path() + " holds " + liveCount + " points and could not be grown");
+                    "id map " + current.path() + " is full at " + liveCount + " points and could not be resized");
         }
     }
 
     private void warnNotGrown(@Nullable String why) {
-        LOGGER.warn("id map not grown entries={} reason=\"{}\"", current.entries(), why);
+        LOGGER.warn("Id map resize failed: capacity={} reason=\"{}\"", current.entries(), why);
     }
 
     private void adopt(IdMapGrowth made, long liveCount) {
@@ -241,7 +247,7 @@ public final class IdMap implements AutoCloseable {
             IdMapGrowth.Filled filled = made.take();
             larger = filled.file();
             copied = filled.copied();
-            // Everything is copied before the live rows can fill half of the room that is left.
+            // Choose the step so that copying finishes before half of the free entries are used.
             long room = current.entries() * REFUSE_AT_PERCENT / 100 - liveCount;
             long left = rows.rowCount() - copied + removed.size() / 2;
             copyStep = LEAST_COPIED + (int) (2 * left / Math.max(1, room));
@@ -271,7 +277,7 @@ public final class IdMap implements AutoCloseable {
         }
     }
 
-    /** Of a point that was removed while its rows were copied; it may have come back since. */
+    /** Applies a removal made during the background copy, unless the point has been inserted again since. */
     private void forget(IdMapFile target) {
         long least = removed.removeAt(removed.size() - 1);
         copyKey.set(removed.removeAt(removed.size() - 1), least);
@@ -286,10 +292,13 @@ public final class IdMap implements AutoCloseable {
         larger = null;
         generation++;
         pins.retire(() -> deleteBeside(old));
-        LOGGER.info("id map grown entries={} points={} file={}", target.entries(), size(), target.path());
+        LOGGER.info("Id map resized: capacity={} points={} file={}", target.entries(), size(), target.path());
     }
 
-    /** The system frees every page and block before it answers, and may wait for the disk to discard each run of them. */
+    /**
+     * Deletes the file on a background thread, because the OS blocks while it frees the pages and discards the disk
+     * blocks.
+     */
     private void deleteBeside(IdMapFile old) {
         awaitDeletion();
         budget.release(old.bytes());
@@ -307,13 +316,13 @@ public final class IdMap implements AutoCloseable {
         try {
             deletion.join();
         } catch (CompletionException e) {
-            LOGGER.warn("a replaced id map stays in {}: {}", directory, e.getMessage());
+            LOGGER.warn("Cannot delete old id map: directory={} reason=\"{}\"", directory, e.getMessage());
         } finally {
             deletion = null;
         }
     }
 
-    /** Closes the files. No reader may be pinned. */
+    /** Closes the files. No reader may hold a pin. */
     @Override
     public void close() {
         awaitDeletion();
@@ -333,7 +342,7 @@ public final class IdMap implements AutoCloseable {
         try {
             begun.take().file().delete(budget);
         } catch (CompletionException e) {
-            LOGGER.debug("there was no larger id map to give up: {}", e.getMessage());
+            LOGGER.debug("Aborted id map resize had already failed: reason=\"{}\"", e.getMessage());
         }
     }
 }

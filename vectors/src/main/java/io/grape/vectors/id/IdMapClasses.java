@@ -15,11 +15,12 @@ import net.openhft.chronicle.values.Values;
 import net.openhft.compiler.CompilerUtils;
 
 /**
- * A step of the build: writes the classes that Chronicle Map would otherwise compile when a process opens its first map.
+ * Build step that precompiles the classes that Chronicle Map would otherwise generate when a process opens its first
+ * map.
  *
- * <p>Compiling costs a starting node seconds of processor time. Chronicle Map asks the class loader for such a class
- * before it compiles one, so it is enough that they lie in the jar. Without them everything works, later. A file beside
- * the classes names the libraries that they were made with, and nothing is done while those are the same.
+ * <p>Generating them costs seconds of CPU time at startup. Chronicle Map checks the class loader first, so packaging
+ * them in the jar avoids this; they are not needed for correctness. A stamp file records the library versions, and
+ * the step is skipped if they are unchanged.
  */
 public final class IdMapClasses {
     private static final String STAMP = "META-INF/grape-id-map-classes";
@@ -29,9 +30,9 @@ public final class IdMapClasses {
     private IdMapClasses() {}
 
     /**
-     * Runs the step.
+     * Runs the build step.
      *
-     * @param arguments the directory of compiled classes
+     * @param arguments a single argument, the class output directory
      */
     public static void main(String... arguments) throws IOException {
         Path classes = Path.of(arguments[0]);

@@ -11,13 +11,15 @@ import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 
 /**
- * One Chronicle Map in one file, sized for a number of entries.
+ * A file-backed Chronicle Map with a fixed capacity, using about 42 bytes per entry.
  *
- * <p>About 42 bytes an entry. The map spreads entries over internal segments and copes with some imbalance; it is
- * replaced by a larger one long before it is full. {@code put} and {@code get} allocate nothing once warm.
+ * <p>Chronicle Map tolerates some skew among its internal segments, and the map is resized well before it is full.
+ * {@code put} and {@code get} do not allocate after warm-up.
  */
 final class IdMapFile implements AutoCloseable {
-    /** Upper estimate of the file's bytes an entry, for the budget; the true length is counted once it is known. */
+    /**
+     * Conservative estimate used to reserve disk budget. The reservation is corrected once the actual size is known.
+     */
     static final long ESTIMATED_BYTES_PER_ENTRY = 64;
 
     private static final double MAX_BLOAT = 2.0;
@@ -38,15 +40,15 @@ final class IdMapFile implements AutoCloseable {
     }
 
     /**
-     * Takes the room for a file that is to be made.
+     * Reserves disk budget for a new map file.
      *
-     * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing is taken then
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, in which case nothing is reserved
      */
     static void reserve(Path path, long entries, DiskBudget budget) {
         budget.reserve(path, entries * ESTIMATED_BYTES_PER_ENTRY);
     }
 
-    /** Makes a file whose room was taken; gives it back if that fails. */
+    /** Creates a file whose budget is already reserved. Releases the reservation on failure. */
     static IdMapFile createReserved(Path path, long entries, DiskBudget budget) {
         long estimate = entries * ESTIMATED_BYTES_PER_ENTRY;
         try {
@@ -62,10 +64,13 @@ final class IdMapFile implements AutoCloseable {
         }
     }
 
-    /** Chronicle Map allocates the whole file at once; what it leaves when it cannot would be waited for at the next attempt. */
+    /**
+     * Deletes a partially created file and returns the exception to throw. Otherwise, Chronicle Map's next attempt
+     * would wait for that file to be initialized.
+     */
     private static VectorsException notMade(Path path, IOException cause) {
         VectorsException full =
-                new VectorsException(Reason.DISK_FULL, "cannot make the id map " + path + ": disk full?", cause);
+                new VectorsException(Reason.DISK_FULL, "cannot create id map " + path + "; the disk may be full", cause);
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
@@ -91,9 +96,9 @@ final class IdMapFile implements AutoCloseable {
                 .keySizeMarshaller(SizeMarshaller.constant(LongPairAccess.BYTES))
                 .valueReaderAndDataAccess(RowEntryCodec.INSTANCE, new RowEntryAccess())
                 .valueSizeMarshaller(SizeMarshaller.constant(LongPairAccess.BYTES))
-                // Whoever opened it closes it, and needs it until then, also while the process is told to stop.
+                // The store closes the map, and still uses it during JVM shutdown.
                 .skipCloseOnExitHook(true)
-                // Only its recovery would read them. Ours sums up the whole file, or makes it anew (IdMapOpener).
+                // Only Chronicle's recovery reads entry checksums. IdMapOpener checksums the whole file instead.
                 .checksumEntries(false)
                 .putReturnsNull(true)
                 .removeReturnsNull(true)
@@ -128,7 +133,7 @@ final class IdMapFile implements AutoCloseable {
         delete();
     }
 
-    /** Of a file that no budget counts any more. */
+    /** Closes and deletes a file whose budget has already been released. */
     void delete() {
         map.close();
         try {

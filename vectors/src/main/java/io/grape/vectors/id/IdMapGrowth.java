@@ -8,26 +8,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A larger map, made and filled by a thread of its own while the writer goes on with the one in use.
+ * Creates and fills a larger id map on a background thread while the writer continues to use the current one.
  *
- * <p>It copies rows in their order until hardly any are left, so that of two rows of one point the later one stays. The rest is the writer's: rows that
- * were appended since, and points that were removed after their row had been copied.
+ * <p>Rows are copied in order, so the latest row of each point wins. The task ends when it has nearly caught up. The
+ * writer then copies the remaining rows and applies the removals made in the meantime.
  *
- * <p>Threads: {@link #stop}, {@link #isDone} and {@link #take} are the writer's.
+ * <p>{@link #stop}, {@link #isDone} and {@link #take} are called by the writer thread.
  */
 final class IdMapGrowth {
-    /** Rows that are left to the writer: more than come while it is told. */
+    /** The task ends when at most this many rows remain to be copied. */
     private static final int ROWS_LEFT = 1_024;
 
-    /** Copied between two pauses: a fraction of a millisecond in which others may wait for the core. */
+    /** Rows copied between pauses. A batch occupies the core for a fraction of a millisecond. */
     private static final int ROWS_A_TURN = 128;
 
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    /** While there is time: leaves four fifths of the core to whoever codes the rows that arrive. */
+    /** Pause when ahead of schedule. Leaves about 80% of the core for quantizing new rows. */
     private static final long LONG_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** It is to be done when this share of the larger map's entries has arrived, long before the writer would wait. */
+    /**
+     * The copy aims to finish by the time new rows amount to this fraction of the new capacity, well before the
+     * writer would block.
+     */
     private static final double ARRIVED_SHARE = 0.05;
 
     private final LiveRows rows;
@@ -36,10 +39,10 @@ final class IdMapGrowth {
     private volatile boolean stopped;
 
     /**
-     * What became of it.
+     * Result of the task.
      *
-     * @param file   the larger map
-     * @param copied rows up to which it is filled
+     * @param file the larger map
+     * @param copied number of leading rows processed
      */
     record Filled(IdMapFile file, long copied) {}
 
@@ -50,14 +53,14 @@ final class IdMapGrowth {
     }
 
     /**
-     * Begins to make a map.
+     * Reserves disk budget for the new map and starts the background thread.
      *
-     * @throws io.grape.vectors.model.VectorsException BUDGET_EXCEEDED, DISK_FULL
+     * @throws io.grape.vectors.model.VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}
      */
     static IdMapGrowth begin(Path path, long entries, DiskBudget budget, LiveRows rows) {
         IdMapFile.reserve(path, entries, budget);
         IdMapGrowth growth = new IdMapGrowth(path, entries, budget, rows);
-        Processors.unboundThreads("grape-id-map-maker").newThread(growth.result).start();
+        Processors.unboundThreads("grape-id-map-resizer").newThread(growth.result).start();
         return growth;
     }
 
@@ -87,7 +90,7 @@ final class IdMapGrowth {
         return copied;
     }
 
-    /** Copies no more: whoever takes the map fills it. */
+    /** Stops copying, leaving the remaining rows to the writer. */
     void stop() {
         stopped = true;
     }
@@ -97,9 +100,9 @@ final class IdMapGrowth {
     }
 
     /**
-     * Waits for the map.
+     * Waits for the task and returns its result.
      *
-     * @throws java.util.concurrent.CompletionException with the reason why there is none
+     * @throws java.util.concurrent.CompletionException if the task failed
      */
     Filled take() {
         return result.join();

@@ -19,29 +19,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the id map of a store: the persisted one if a clean close vouches for it, else a new one from the segments.
+ * Opens a store's id map, reusing the persisted file after a clean shutdown and otherwise rebuilding it from the
+ * segments.
  *
- * <p>The voucher is a small file with sequence, size, generation and a checksum of the map's file, written when a store is closed
- * and removed as soon as it is opened again: after a crash there is none, and the map is rebuilt (about 0.3 us a point), as it is
- * if a byte of it is not what it was. It counts only for an opening at its sequence.
+ * <p>Closing a store writes a marker file with the sequence number and the map's size, generation and checksum.
+ * Opening deletes the marker, so there is none after a crash. If the marker is missing or does not match, the map is
+ * rebuilt, which takes about 0.3 microseconds per point.
  *
- * @param directory where the map's files lie
- * @param budget counts the files
- * @param pins holds replaced maps open for readers
- * @param rows what a rebuild reads
+ * @param directory directory of the map files
+ * @param budget disk budget that the files are charged to
+ * @param pins keeps replaced maps open while readers use them
+ * @param rows source of the entries for a rebuild
  */
 public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, LiveRows rows) {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdMapOpener.class);
     private static final String VOUCHER = "ids.clean";
     private static final int VOUCHER_BYTES = 40;
-    /** Of the map's file, which names the classes that read and write it. */
+    /** Version of the map file, which embeds the names of its serializer classes. */
     private static final int FORMAT = 2;
 
     private static final int READ_BYTES = 1 << 20;
 
     private record Voucher(long sequence, long size, long entries, int generation, int checksum) {}
 
-    /** Opens or rebuilds; {@code live} is the number of live rows, {@code initialEntries} the smallest map to make. */
+    /**
+     * Opens or rebuilds the map.
+     *
+     * @param live number of live rows
+     * @param initialEntries minimum capacity of a rebuilt map
+     */
     public IdMap open(long sequence, long live, long initialEntries) {
         try {
             Voucher voucher = takeVoucher();
@@ -51,7 +57,7 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
                     return new IdMap(
                             IdMapFile.openExisting(path, voucher.entries(), budget), voucher.generation(), this);
                 }
-                LOGGER.warn("id map {} is missing or damaged: rebuilding", path);
+                LOGGER.warn("Rebuilding missing or corrupt id map: file={}", path);
             }
             deleteFiles();
             return rebuild(live, initialEntries);
@@ -60,7 +66,7 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
         }
     }
 
-    /** Makes a map with room for as many points again, or, where there is none for that, one no larger than the store had before. */
+    /** Creates a map for twice the live points or, if space is short, the smallest map that holds them. */
     private IdMapFile create(long live, long initialEntries) {
         Path path = file(directory, 0);
         try {
@@ -69,9 +75,9 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             if (live == 0) {
                 throw e;
             }
-            LOGGER.warn("the id map in {} has no room to grow: {}", directory, e.getMessage());
+            LOGGER.warn("Insufficient space, creating id map without headroom: directory={} reason=\"{}\"", directory, e.getMessage());
             long least = entriesFor(live, initialEntries);
-            // What the store had is not refused, as its other files are not.
+            // The store already used this space, so skip the limit check, as for its other existing files.
             budget.adopt(least * IdMapFile.ESTIMATED_BYTES_PER_ENTRY);
             return IdMapFile.createReserved(path, least, budget);
         }
@@ -99,12 +105,15 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             file.delete(budget);
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "segments in " + directory + " hold " + size + " distinct live ids, the manifest says " + live);
+                    "segments in " + directory + " contain " + size + " distinct live ids, but the manifest records " + live);
         }
         return new IdMap(file, 0, this);
     }
 
-    /** Closes a map, forces it, and vouches for it; if that fails, as on a full disk, it is made again at the next opening. */
+    /**
+     * Closes and syncs a map, then writes the clean shutdown marker. If that fails, for example on a full disk, the
+     * map is rebuilt when next opened.
+     */
     public void closeAndVouch(IdMap map, long sequence) {
         ByteBuffer bytes = ByteBuffer.allocate(VOUCHER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         bytes.putLong(sequence).putLong(map.size()).putLong(map.entries()).putInt(map.generation());
@@ -113,18 +122,18 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
         try {
             bytes.putInt(checksum(path));
             bytes.putLong(crc(bytes));
-            // First what is vouched for: a power cut must not leave the voucher alone.
+            // Sync the map first, so that a power failure cannot leave a marker for unsynced data.
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
             Files.write(directory.resolve(VOUCHER), bytes.array());
         } catch (IOException e) {
             LOGGER.warn(
-                    "id map {} is made again at the next start: its voucher cannot be written: {}", path, e.toString());
+                    "Cannot write clean shutdown marker, id map will be rebuilt on restart: file={} reason=\"{}\"", path, e.toString());
         }
     }
 
-    /** CRC32C of a whole file. */
+    /** Returns the CRC32C of a whole file. */
     private static int checksum(Path path) throws IOException {
         CRC32C crc = new CRC32C();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
@@ -145,7 +154,7 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
         Files.delete(path);
         if (bytes.capacity() != VOUCHER_BYTES || bytes.getLong(VOUCHER_BYTES - Long.BYTES) != crc(bytes)) {
-            LOGGER.warn("{} is damaged, or of another version: rebuilding the id map", path);
+            LOGGER.warn("Rebuilding id map, clean shutdown marker is corrupt or incompatible: file={}", path);
             return null;
         }
         return new Voucher(bytes.getLong(0), bytes.getLong(8), bytes.getLong(16), bytes.getInt(24), bytes.getInt(28));

@@ -1,19 +1,21 @@
 package io.grape.vectors.id;
 
-/** The rows of a store by number, as far as a rebuild of the map needs them. Called by the writer, and by the thread that fills a larger map. */
+/**
+ * The view of a store's rows used to rebuild or resize the id map. Called by the writer thread and the resize thread.
+ */
 public interface LiveRows {
-    /** Rows appended so far, dead ones included. */
+    /** Returns the number of rows, including deleted rows. */
     long rowCount();
 
-    /** Bytes of the files that the next rows need: whoever admitted them counts on the room. */
+    /** Returns the disk space that must stay available for the files of the next rows. */
     default long nextFileBytes() {
         return 0;
     }
 
     /**
-     * Reads one row.
+     * Reads a row into {@code key} and {@code entry}.
      *
-     * @return false if the row is deleted; then key and entry are not set
+     * @return false if the row is deleted, in which case neither is modified
      */
     boolean read(long row, PointKey key, RowEntry entry);
 }

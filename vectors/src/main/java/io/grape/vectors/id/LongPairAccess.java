@@ -12,12 +12,12 @@ import net.openhft.chronicle.wire.WireOut;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object as the map stores it: two longs, which are hashed, compared and written as such. Writing them into a buffer first, as the
- * map does with a plain writer, takes about as long as the rest of a put.
+ * Chronicle Map accessor for objects stored as two longs. It hashes, compares and writes the longs directly, because
+ * serializing to a buffer first would double the cost of a put.
  *
- * <p>The map makes a copy for each of its contexts, and each is one thread's.
+ * <p>Not thread-safe. Chronicle Map creates a copy for each thread's context.
  */
-@SuppressWarnings("rawtypes") // as the map declares it
+@SuppressWarnings("rawtypes") // Chronicle's API uses raw types
 abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T> {
     static final int BYTES = 2 * Long.BYTES;
 
@@ -25,7 +25,7 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
     private @Nullable BytesStore<?, ?> written;
     private @Nullable T instance;
 
-    /** Takes what {@link #getData} is given. */
+    /** Binds this accessor to the object passed to {@link #getData}. */
     final Data<T> set(T object, long first, long second) {
         instance = object;
         longs[0] = first;
@@ -74,7 +74,7 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
     public final T get() {
         T object = instance;
         if (object == null) {
-            throw new IllegalStateException("nothing was set");
+            throw new IllegalStateException("no object is bound; call getData first");
         }
         return object;
     }
@@ -84,7 +84,7 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
         instance = null;
     }
 
-    /** A file names its classes and nothing of them. */
+    /** Initializes a deserialized instance. The map file stores only the class name. */
     @Override
     public final void readMarshallable(WireIn wire) {
         longs = new long[2];

@@ -1,6 +1,6 @@
 package io.grape.vectors.id;
 
-/** A reusable 128-bit id; identity does not matter to the map, which reads its bytes. One thread at a time. */
+/** A mutable, reusable 128-bit point id. The map compares keys by their serialized bytes. Not thread-safe. */
 public final class PointKey {
     private long idMost;
     private long idLeast;

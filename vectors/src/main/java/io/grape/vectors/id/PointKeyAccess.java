@@ -4,7 +4,7 @@ import net.openhft.chronicle.hash.Data;
 import net.openhft.chronicle.hash.serialization.DataAccess;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the map a {@link PointKey}: most, then least significant half. */
+/** Serializes a {@link PointKey} as two longs, most significant first. */
 final class PointKeyAccess extends LongPairAccess<PointKey> {
     @Override
     public Data<PointKey> getData(PointKey key) {

@@ -8,10 +8,10 @@ import net.openhft.chronicle.wire.WireOut;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link PointKey} of two longs. Hand-written, because the map's generated value types need the Java compiler
- * at run time: with them the first map of a process took about 3 s to open, without them 1.2 s.
+ * Deserializes a {@link PointKey}. Written by hand, because Chronicle's generated value types invoke the Java
+ * compiler at run time and slow down startup.
  */
-@SuppressWarnings("rawtypes") // as the map declares it
+@SuppressWarnings("rawtypes") // Chronicle's API uses raw types
 final class PointKeyCodec implements SizedReader<PointKey>, ReadResolvable<PointKeyCodec> {
     static final PointKeyCodec INSTANCE = new PointKeyCodec();
 

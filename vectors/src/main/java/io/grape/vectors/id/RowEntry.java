@@ -1,6 +1,6 @@
 package io.grape.vectors.id;
 
-/** A reusable value of the map: which row holds a point, and its version. One thread at a time. */
+/** A mutable, reusable id map value that holds a point's row and version. Not thread-safe. */
 public final class RowEntry {
     private int segment;
     private int ordinal;
@@ -14,17 +14,17 @@ public final class RowEntry {
         return this;
     }
 
-    /** Index of the segment. */
+    /** Returns the index of the segment. */
     public int segment() {
         return segment;
     }
 
-    /** Row within the segment. */
+    /** Returns the row number within the segment. */
     public int ordinal() {
         return ordinal;
     }
 
-    /** The caller's version of the point. */
+    /** Returns the caller-assigned version of the point. */
     public long version() {
         return version;
     }

@@ -4,7 +4,7 @@ import net.openhft.chronicle.hash.Data;
 import net.openhft.chronicle.hash.serialization.DataAccess;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the map a {@link RowEntry}: segment and ordinal of 32 bits each, then the version. */
+/** Serializes a {@link RowEntry} as a 32-bit segment, a 32-bit ordinal and a 64-bit version. */
 final class RowEntryAccess extends LongPairAccess<RowEntry> {
     @Override
     public Data<RowEntry> getData(RowEntry entry) {

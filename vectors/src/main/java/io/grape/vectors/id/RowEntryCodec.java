@@ -7,8 +7,8 @@ import net.openhft.chronicle.wire.WireIn;
 import net.openhft.chronicle.wire.WireOut;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a {@link RowEntry} of segment, ordinal, version. */
-@SuppressWarnings("rawtypes") // as the map declares it
+/** Deserializes a {@link RowEntry} written by {@link RowEntryAccess}. */
+@SuppressWarnings("rawtypes") // Chronicle's API uses raw types
 final class RowEntryCodec implements SizedReader<RowEntry>, ReadResolvable<RowEntryCodec> {
     static final RowEntryCodec INSTANCE = new RowEntryCodec();
 

@@ -1,8 +1,8 @@
 /**
- * The off-heap, persisted map from a point's id to its row: Chronicle Map, grown by rebuild.
+ * The persistent off-heap map from point id to row, built on Chronicle Map. Start with {@link IdMap}.
  *
- * <p>Derived state: it can always be rebuilt from the segments, and is, when it does not match them. The store's writer
- * changes it; any pinned reader looks ids up. Nothing here knows vectors or files other than the map's own.
+ * <p>The map is derived state and is rebuilt from the segments whenever it may not match them. The store's writer
+ * thread updates it, and any reader that holds a pin may look up ids.
  */
 @NullMarked
 package io.grape.vectors.id;

@@ -3,33 +3,33 @@ package io.grape.vectors.kernel;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Scores a query against a run of float32 rows.
+ * Scores a query against consecutive float32 rows.
  *
- * <p>{@code query} holds {@code strideBytes} bytes from offset 0. Row {@code i} lies at {@code rowsOffset + i *
- * strideBytes}. {@code rowCount} is a multiple of {@link #ROWS_AT_A_TIME}; scores go to {@code out[0..rowCount)}. Both
- * segments must be off-heap: a heap-backed segment was measured 2.2 times slower.
+ * <p>{@code query} holds {@code strideBytes} bytes from offset 0, and row {@code i} starts at {@code rowsOffset + i *
+ * strideBytes}. {@code rowCount} must be a multiple of {@link #ROWS_AT_A_TIME}. Scores are written to
+ * {@code out[0..rowCount)}. Both segments must be off-heap, as heap segments are about twice as slow.
  */
 public interface DistanceKernel {
-    /** Rows start at multiples of this, and are padded with zeros up to it. */
+    /** Rows are aligned and zero-padded to a multiple of this size. */
     int ROW_ALIGNMENT_BYTES = 64;
 
-    /** Rows scored by one turn of the loop, so that the horizontal sums overlap. */
+    /** Number of rows scored per loop iteration, so that their horizontal sums overlap. */
     int ROWS_AT_A_TIME = 4;
 
-    /** Inner products. */
+    /** Computes the dot product of the query with each row. */
     void dot(MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out);
 
-    /** Squared Euclidean distances. */
+    /** Computes the squared Euclidean distance from the query to each row. */
     void squaredDistance(
             MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out);
 
-    /** Inner product of one row, bit by bit what {@link #dot(MemorySegment, MemorySegment, long, int, int, float[])} gives. */
+    /** Returns the dot product with one row. The result is bit-identical to that of the bulk method. */
     float dot(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes);
 
-    /** Squared Euclidean distance of one row, bit by bit what the method for many gives. */
+    /** Returns the squared Euclidean distance to one row. The result is bit-identical to that of the bulk method. */
     float squaredDistance(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes);
 
-    /** Bytes from one row to the next for vectors of this dimension. */
+    /** Returns the padded row size for the given dimension. */
     static int strideBytes(int dimension) {
         int bytes = dimension * Float.BYTES;
         return (bytes + ROW_ALIGNMENT_BYTES - 1) & -ROW_ALIGNMENT_BYTES;

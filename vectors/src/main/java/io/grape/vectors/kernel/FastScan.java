@@ -6,72 +6,72 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Scans 1-bit codes, 32 rows at a time: four components at once choose one of sixteen sums, which a byte shuffle looks up for
- * all rows (FastScan; André, Kermarrec, Le Scouarnec, VLDB 2015).
+ * Scores binary codes in blocks of 32 rows (FastScan; André, Kermarrec, Le Scouarnec, VLDB 2015). Each group of four
+ * bits indexes a 16-entry table of partial sums, and a byte shuffle performs the lookup for many rows at once.
  *
  * <pre>
- * Block of 32 rows, G groups of four components, G a multiple of 16
+ * Block of 32 rows; G groups of four dimensions, where G is a multiple of 16
  * offset  size  field    meaning
- *   16 g    16  group g  components 4 g to 4 g + 3 of every row, the first in the lowest bit of a nibble:
+ *   16 g    16  group g  dimensions 4 g to 4 g + 3 of every row, starting at the lowest bit of a nibble:
  *                        rows  0..7  in the low  nibbles of bytes 0, 2 .. 14
  *                        rows  8..15 in the low  nibbles of bytes 1, 3 .. 15
  *                        rows 16..23 in the high nibbles of bytes 0, 2 .. 14
  *                        rows 24..31 in the high nibbles of bytes 1, 3 .. 15
- * Table of a query: for each group 16 bytes of 0..63, the rounded sum of the components whose bit is set in their number
  * </pre>
  *
- * <p>Stateless; any thread. Blocks and tables are off-heap.
+ * <p>A query's lookup table has 16 bytes per group. Entry i is the sum of the query values selected by the bits of i,
+ * quantized to 0..63. Blocks and tables are off-heap. Implementations are stateless and thread-safe.
  */
 public interface FastScan {
-    /** Rows of a block. */
+    /** Number of rows per block. */
     int ROWS = 32;
 
-    /** Components a group has. */
+    /** Number of dimensions per group. */
     int COMPONENTS = 4;
 
-    /** Bytes a group takes, in a block and in a table. */
+    /** Size of a group, both in a block and in a lookup table. */
     int GROUP_BYTES = 16;
 
-    /** A multiple of these groups: what one turn of the loop takes on the widest machine. */
+    /** The group count is padded to a multiple of this, the number processed per iteration at the widest SIMD width. */
     int GROUP_MULTIPLE = 16;
 
-    /** Largest sum in a table: four of them fit a byte. */
+    /** Maximum table entry, chosen so that the sum of four fits in a byte. */
     int LARGEST_ENTRY = 63;
 
-    /** Eight entries of a table, the first in the lowest byte. */
+    /** Layout for writing eight table entries at once, lowest byte first. */
     ValueLayout.OfLong ENTRIES = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     /**
-     * Adds up the entries that the codes choose.
+     * Sums the table entries selected by each row's code.
      *
-     * @param out takes a sum for each row, an unsigned 16-bit number; from {@code block * 32}
+     * @param out receives an unsigned 16-bit sum per row, at index {@code block * 32 + row}
      */
     void scan(MemorySegment table, MemorySegment blocks, long blocksOffset, int groups, int blockCount, short[] out);
 
-    /** Groups that a dimension takes. */
+    /** Returns the padded number of groups for the given dimension. */
     static int groups(int dimension) {
         int components = COMPONENTS * GROUP_MULTIPLE;
         return (dimension + components - 1) / components * GROUP_MULTIPLE;
     }
 
-    /** Bytes of a block. */
+    /** Returns the size of a block. */
     static int blockBytes(int dimension) {
         return groups(dimension) * GROUP_BYTES;
     }
 
-    /** Byte of each group that holds a row's bits. */
+    /** Returns the index of the byte within each group that holds a row's nibble. */
     @HotPath
     static int byteOfRow(int row) {
         return 2 * (row % 8) + row / 8 % 2;
     }
 
-    /** Lowest of the row's bits in that byte. */
+    /** Returns the bit offset of a row's nibble within its byte. */
     @HotPath
     static int shiftOfRow(int row) {
         return row < ROWS / 2 ? 0 : COMPONENTS;
     }
 
-    /** Sets one bit of one row in a block of zeros. */
+    /** Sets one bit of a row's code. The block must have been zero-initialized. */
     @HotPath
     static void setBit(MemorySegment blocks, long block, int row, int component) {
         long at = block + (long) (component / COMPONENTS) * GROUP_BYTES + byteOfRow(row);
@@ -81,9 +81,10 @@ public interface FastScan {
     }
 
     /**
-     * Writes the table of a query, so that {@code step * sum + offset} is about the sum of the components whose bit is set.
+     * Builds a query's lookup table, such that {@code step * sum + offset} approximates the sum of the query values
+     * at a code's set bits.
      *
-     * @param result takes step and offset
+     * @param result receives the step at index 0 and the offset at index 1
      */
     @HotPath
     static void writeTable(float[] query, MemorySegment table, float[] result) {
@@ -97,7 +98,7 @@ public interface FastScan {
                 sum += component;
                 spread += Math.abs(component);
             }
-            // The sum of those below zero.
+            // Add the sum of the negative values.
             offset += (sum - spread) / 2;
             range = Math.max(range, spread);
         }
@@ -117,7 +118,7 @@ public interface FastScan {
         float b = steps(query, first + 1, perStep);
         float c = steps(query, first + 2, perStep);
         float d = steps(query, first + 3, perStep);
-        // Above the least sum of the group, so that no entry is negative; and a half, which rounds.
+        // Subtract the group's minimum sum so that no entry is negative, and add 0.5 for rounding.
         float none = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
         long at = (long) group * GROUP_BYTES;
         table.set(ENTRIES, at, entries(none, a, b) | entries(none + c, a, b) << Integer.SIZE);
@@ -129,7 +130,7 @@ public interface FastScan {
         return component < query.length ? query[component] * perStep : 0;
     }
 
-    /** Four entries, a byte each: with neither of two components, with either, and with both. */
+    /** Packs the entries for the four subsets of {@code a} and {@code b}, one per byte. */
     @HotPath
     private static long entries(float none, float a, float b) {
         return (long) none | (long) (none + a) << 8 | (long) (none + b) << 16 | (long) (none + a + b) << 24;

@@ -6,11 +6,11 @@ import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Adds the lanes of a vector in one fixed order.
+ * Sums the lanes of a SIMD vector in a fixed order.
  *
- * <p>{@code reduceLanes} leaves the order open and indeed gives other last bits interpreted than compiled. A score must
- * not depend on that: equal vectors would lose their tie, and replicas their common order. Halves are added to halves,
- * so that the folds of several rows overlap.
+ * <p>The order of {@code reduceLanes} is unspecified, and its rounding differs between interpreted and compiled code.
+ * Equal vectors would then score differently, and replicas would disagree on result order. This class uses a tree
+ * reduction, which also lets the reductions of several rows overlap.
  */
 public final class LaneSum {
     static final VectorSpecies<Float> SPECIES = Species.of(float.class);

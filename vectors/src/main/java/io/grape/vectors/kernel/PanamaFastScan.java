@@ -10,9 +10,9 @@ import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * On {@code jdk.incubator.vector}, one, two or four groups a vector. Sums of four turns stay in bytes; then they are widened,
- * even and odd bytes apart, which is why a block keeps rows 0..7 in even bytes. What the groups of a vector have added
- * up in different lanes is folded at the end.
+ * Vector API implementation of {@link FastScan}, processing one, two or four groups per SIMD vector. Four lookups are
+ * accumulated in bytes. Even and odd bytes are then widened to shorts separately, which is why blocks interleave
+ * their rows. The per-group sums are reduced at the end of each block.
  */
 final class PanamaFastScan implements FastScan {
     private static final VectorSpecies<Byte> BYTES = Species.of(byte.class);
@@ -23,7 +23,7 @@ final class PanamaFastScan implements FastScan {
     private static final short LOW_NIBBLES = 0x0F0F;
     private static final short LOW_BYTE = 0xFF;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    /** Where in a vector the table of a lane's group begins. */
+    /** For each byte lane, the offset of its group's lookup table within the SIMD vector. */
     private static final ShortVector TABLES = tables();
 
     private static final VectorShuffle<Short> BY_16 = VectorShuffle.fromOp(SHORTS, lane -> (lane + 16) % LANES);

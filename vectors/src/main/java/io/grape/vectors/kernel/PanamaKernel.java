@@ -7,18 +7,19 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Kernels on {@code jdk.incubator.vector} at the machine's preferred width (128, 256 or 512 bits).
+ * Vector API distance kernels at the platform's preferred width (128, 256 or 512 bits).
  *
- * <p>One accumulator for each of four rows: four independent chains hide the latency of the fused multiply-add, and the
- * query is loaded once for the four. They are one of each quarter of the rows: the processor reads ahead in four long streams, which it does not in four
- * neighbours. Lanes are added in a fixed order, so a score does not depend on compilation. Each distance has a loop of its own, so that no call site sees two shapes.
+ * <p>Each iteration scores four rows with independent accumulators, which hides FMA latency and shares the query
+ * load. One row comes from each quarter of the input, because the hardware prefetcher handles four long streams
+ * better than four adjacent rows. Lanes are summed in a fixed order, so scores do not depend on JIT compilation. Each
+ * metric has its own loop to keep call sites monomorphic.
  */
 final class PanamaKernel implements DistanceKernel {
     private static final VectorSpecies<Float> SPECIES = LaneSum.SPECIES;
     private static final int STEP = SPECIES.vectorByteSize();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
-    /** Width in bits, for the log. */
+    /** Returns the SIMD width in bits. */
     static int bits() {
         return SPECIES.vectorBitSize();
     }

@@ -4,7 +4,7 @@ import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** The reference: one row and one group after another. */
+/** Scalar reference implementation of {@link FastScan}. */
 public final class ScalarFastScan implements FastScan {
     @HotPath
     @Override

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** The reference: one component after another, in float32. Used where the Vector API is missing, and by the tests. */
+/** Scalar float32 distance kernels, used when SIMD is unavailable and as a reference in tests. */
 public final class ScalarKernel implements DistanceKernel {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 

@@ -3,11 +3,17 @@ package io.grape.vectors.kernel;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The one width of all vector loops of this process, {@link Kernels#vectorBytes}. Any thread, once the Vector API is loaded. */
+/**
+ * Provides vector species of the process-wide SIMD width, {@link Kernels#vectorBytes}. Requires the Vector API
+ * module. Thread-safe.
+ */
 public final class Species {
     private Species() {}
 
-    /** Returns the species of a primitive type. The compiler needs it in a {@code static final} field. */
+    /**
+     * Returns the species for a primitive type. Store it in a {@code static final} field so that C2 treats it as a
+     * constant.
+     */
     public static <E> VectorSpecies<E> of(Class<E> lane) {
         return VectorSpecies.of(lane, VectorShape.forBitSize(Kernels.vectorBytes() * Byte.SIZE));
     }

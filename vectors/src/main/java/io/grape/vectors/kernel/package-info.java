@@ -1,9 +1,9 @@
 /**
- * Distances between one query and many rows, in SIMD and in plain Java.
+ * SIMD and scalar kernels that compute distances between one query and many rows. {@link Kernels} selects the
+ * implementation.
  *
- * <p>A kernel is stateless: any thread. It reads memory it is given and knows no files, ids or tombstones. Rows and
- * queries are padded with zeros to {@link io.grape.vectors.kernel.DistanceKernel#ROW_ALIGNMENT_BYTES}, so there is no
- * tail loop; a masked tail was measured three times slower.
+ * <p>Kernels are stateless and thread-safe, and operate on raw memory. Rows and queries are zero-padded to
+ * {@link io.grape.vectors.kernel.DistanceKernel#ROW_ALIGNMENT_BYTES}, which avoids a slow masked tail loop.
  */
 @NullMarked
 package io.grape.vectors.kernel;

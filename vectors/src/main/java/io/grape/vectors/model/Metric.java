@@ -1,14 +1,14 @@
 package io.grape.vectors.model;
 
 /**
- * How two vectors are compared, and what the score of a search result means.
+ * The similarity function used to compare vectors, which defines the score of a search result.
  *
- * <p>The code is part of the file format: codes are never reused or renumbered.
+ * <p>The numeric codes are part of the file format and must never be reused or renumbered.
  */
 public enum Metric {
     /** Inner product; a larger score is nearer. */
     DOT(1, true),
-    /** Cosine similarity in [-1, 1] up to rounding; a larger score is nearer. Vectors without a direction are refused. */
+    /** Cosine similarity, in [-1, 1] up to rounding; a larger score is nearer. Zero vectors are rejected. */
     COSINE(2, true),
     /** Euclidean distance, not squared; a smaller score is nearer. */
     EUCLIDEAN(3, false);
@@ -21,12 +21,12 @@ public enum Metric {
         this.largerIsNearer = largerIsNearer;
     }
 
-    /** The number that stands for this metric in files. */
+    /** Returns the code that identifies this metric on disk. */
     public int code() {
         return code;
     }
 
-    /** Whether a larger score means a nearer point. */
+    /** Returns whether a larger score means a nearer point. */
     public boolean largerIsNearer() {
         return largerIsNearer;
     }

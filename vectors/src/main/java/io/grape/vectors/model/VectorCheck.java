@@ -7,46 +7,47 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides, before anything is logged or applied, whether a vector can be stored or searched for.
+ * Validates stored and query vectors. Writes are validated before they are logged or applied.
  *
- * <p>Allocates nothing after construction; one thread an instance. Replicas reach the same verdict, because it depends on the bytes alone.
+ * <p>The result depends only on the input, so all replicas agree. Allocation-free after construction. Not
+ * thread-safe.
  */
 public final class VectorCheck {
     /**
-     * Largest squared norm: with it no inner product and no squared distance of two accepted vectors can overflow a
-     * float32 (Cauchy-Schwarz, and {@code |a-b|^2 <= 2|a|^2 + 2|b|^2}), so no score is ever NaN or infinite.
+     * Maximum squared norm. It ensures that no inner product or squared distance of two valid vectors overflows a
+     * float32 (by Cauchy-Schwarz and {@code |a-b|^2 <= 2|a|^2 + 2|b|^2}), so scores are always finite.
      */
     public static final double MAX_SQUARED_NORM = Float.MAX_VALUE / 8.0;
 
-    /** Smallest squared norm under cosine: shorter vectors have no usable direction in float32. */
+    /** Minimum squared norm for cosine. Smaller vectors cannot be normalized reliably in float32. */
     public static final double MIN_SQUARED_NORM = 1e-60;
 
     private static final VarHandle FLOATS =
             MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Of one component for each of the four sums. */
+    /** Bytes per iteration of the unrolled loop: one float for each of the four accumulators. */
     private static final int STEP_BYTES = 4 * Float.BYTES;
 
     private static final int PIECE_BYTES = 64 * STEP_BYTES;
 
-    /** A buffer checks its bounds for each component, which takes longer than to copy them all and sum them up here. */
+    /** Scratch space. A bulk copy is faster than a bounds-checked buffer read for each value. */
     private final byte[] piece = new byte[PIECE_BYTES];
 
-    /** What a check found. */
+    /** The outcome of validation. */
     public enum Verdict {
-        /** The vector can be used. */
+        /** The vector is valid. */
         OK,
-        /** A component is NaN or infinite, or the squared norm is above {@link #MAX_SQUARED_NORM}. */
+        /** A value is NaN or infinite, or the squared norm exceeds {@link #MAX_SQUARED_NORM}. */
         NOT_FINITE,
-        /** Under cosine: the vector is zero, or so short that it has no direction. */
+        /** The metric is cosine and the vector is zero or too small to normalize. */
         ZERO_VECTOR
     }
 
     /**
-     * Checks {@code dimension} little-endian float32 values.
+     * Validates a vector of {@code dimension} little-endian float32 values.
      *
-     * @param buffer where the vector lies
-     * @param offset first byte of the vector
+     * @param buffer buffer that contains the vector
+     * @param offset byte offset of the vector
      */
     @HotPath
     public Verdict check(DirectBuffer buffer, int offset, int dimension, Metric metric) {
@@ -54,8 +55,8 @@ public final class VectorCheck {
     }
 
     /**
-     * Squared norm in float64: the sum of four sums, each of every fourth component in index order, which need not wait for each other.
-     * Not finite when a component is not.
+     * Returns the squared norm in float64, which is finite only if all values are. For instruction-level parallelism,
+     * four independent accumulators each sum every fourth value in index order.
      */
     @HotPath
     public double squaredNorm(DirectBuffer buffer, int offset, int dimension) {
@@ -88,20 +89,20 @@ public final class VectorCheck {
     }
 
     /**
-     * Checks a vector of a shape and returns the reciprocal of its norm under cosine, else 0.
+     * Validates a vector and returns the reciprocal of its norm for cosine, or 0 for other metrics.
      *
-     * @throws VectorsException INVALID_VECTOR
+     * @throws VectorsException with INVALID_VECTOR if validation fails
      */
     public float inverseNorm(DirectBuffer buffer, int offset, VectorShape shape) {
         double squaredNorm = squaredNorm(buffer, offset, shape.dimension());
         Verdict verdict = verdict(squaredNorm, shape.metric());
         if (verdict != Verdict.OK) {
-            throw new VectorsException(Reason.INVALID_VECTOR, "the vector is not usable: " + verdict);
+            throw new VectorsException(Reason.INVALID_VECTOR, "invalid vector: " + verdict);
         }
         return shape.metric() == Metric.COSINE ? (float) (1.0 / Math.sqrt(squaredNorm)) : 0;
     }
 
-    /** The verdict on a vector of this squared norm. */
+    /** Returns the validation result for a vector with the given squared norm. */
     @HotPath
     public static Verdict verdict(double squaredNorm, Metric metric) {
         if (!(squaredNorm <= MAX_SQUARED_NORM)) {

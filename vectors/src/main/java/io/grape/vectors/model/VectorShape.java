@@ -1,26 +1,26 @@
 package io.grape.vectors.model;
 
 /**
- * The shape that all vectors of a store have.
+ * The dimension and metric shared by all vectors in a store.
  *
- * @param dimension number of float32 components, 1..{@value #MAX_DIMENSION}
- * @param metric how vectors are compared
+ * @param dimension number of float32 values per vector, from 1 to {@value #MAX_DIMENSION}
+ * @param metric similarity function
  */
 public record VectorShape(int dimension, Metric metric) {
-    /** Largest dimension a store accepts. */
+    /** Maximum supported dimension. */
     public static final int MAX_DIMENSION = 4096;
 
     public VectorShape {
         if (dimension < 1 || dimension > MAX_DIMENSION) {
             throw new VectorsException(
-                    Reason.INVALID_SHAPE, "dimension " + dimension + " is not within 1.." + MAX_DIMENSION);
+                    Reason.INVALID_SHAPE, "dimension must be between 1 and " + MAX_DIMENSION + ", but was " + dimension);
         }
         if (metric == null) {
-            throw new VectorsException(Reason.INVALID_SHAPE, "a shape needs a metric");
+            throw new VectorsException(Reason.INVALID_SHAPE, "metric must not be null");
         }
     }
 
-    /** Bytes of one vector on the wire: {@code dimension} little-endian float32 values. */
+    /** Returns the encoded size of one vector: {@code dimension} little-endian float32 values. */
     public int vectorBytes() {
         return dimension * Float.BYTES;
     }

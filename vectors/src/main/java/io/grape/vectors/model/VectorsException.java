@@ -3,26 +3,26 @@ package io.grape.vectors.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refusal or a fault of the vector module. The reason tells them apart; the text names the file, the expected and
- * the actual value where there are any.
+ * Thrown when the vector module rejects a request or encounters a storage failure; {@link #reason} distinguishes the
+ * cases. Where applicable, the message gives the file and the expected and actual values.
  */
 public final class VectorsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
 
-    /** A refusal, or a fault found by our own check. */
+    /** Creates an exception without a cause. */
     public VectorsException(Reason reason, String text) {
         this(reason, text, null);
     }
 
-    /** A fault with its cause. */
+    /** Creates an exception with an underlying cause. */
     public VectorsException(Reason reason, String text, @Nullable Throwable cause) {
         super(text, cause);
         this.reason = reason;
     }
 
-    /** What kind of refusal or fault this is. */
+    /** Returns the reason for the rejection or failure. */
     public Reason reason() {
         return reason;
     }

@@ -1,7 +1,8 @@
 /**
- * The words every part of the vector module shares: metric, shape, input checks, refusals.
+ * Basic types shared across the vector module: metrics, vector parameters, input validation and errors.
  *
- * <p>Values that any thread may use, and {@code VectorCheck}, of which each thread has its own. Nothing here knows files, memory or search.
+ * <p>The value types are thread-safe, but each thread needs its own {@code VectorCheck}. This package does not depend
+ * on storage or search.
  */
 @NullMarked
 package io.grape.vectors.model;

@@ -4,9 +4,9 @@ import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /**
- * A set of 128-bit ids that is filled again for every search: open addressing over the ids in their order of adding.
+ * A reusable, insertion-ordered set of 128-bit ids, backed by an open-addressing hash table.
  *
- * <p>Allocates only when it holds more than ever before. One thread.
+ * <p>Allocates only when it grows. Not thread-safe.
  */
 public final class IdSet {
     private static final int FIRST_CAPACITY = 16;
@@ -14,7 +14,7 @@ public final class IdSet {
 
     private long[] mosts = new long[FIRST_CAPACITY];
     private long[] leasts = new long[FIRST_CAPACITY];
-    /** Place of an id + 1, or 0; twice to four times as long as the ids are many. */
+    /** Each slot holds an id's index plus 1, or 0 if empty. The load factor is at most 0.5. */
     private int[] table = new int[2 * FIRST_CAPACITY];
 
     private int size;
@@ -31,7 +31,7 @@ public final class IdSet {
     /**
      * Adds an id.
      *
-     * @return whether it was not there yet
+     * @return true if the id was not already present
      */
     @HotPath
     public boolean add(long most, long least) {
@@ -60,19 +60,19 @@ public final class IdSet {
         return size;
     }
 
-    /** Returns the upper half of id {@code i}, in the order of adding. */
+    /** Returns the high 64 bits of id {@code i}, in insertion order. */
     @HotPath
     public long most(int i) {
         return mosts[i];
     }
 
-    /** Returns the lower half of id {@code i}. */
+    /** Returns the low 64 bits of id {@code i}, in insertion order. */
     @HotPath
     public long least(int i) {
         return leasts[i];
     }
 
-    /** The slot of an id, or the free one where it belongs. */
+    /** Returns the slot that holds the id, or the empty slot where it would be inserted. */
     @HotPath
     private int find(long most, long least) {
         int mask = table.length - 1;

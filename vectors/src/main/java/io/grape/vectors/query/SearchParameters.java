@@ -6,21 +6,22 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What a search may be told besides the vector and k. Reusable: {@link #reset}, set what differs, search.
+ * Search options other than the query vector and k. To reuse an instance, call {@link #reset} and set the non-default
+ * options.
  *
- * <p>Filters meet: a point is found if every one that is set lets it through. One thread at a time.
+ * <p>A point must pass every filter that is set. Not thread-safe.
  */
 public final class SearchParameters {
-    /** The searcher chooses the beam. */
+    /** Lets the searcher choose {@code ef}. */
     public static final int DEFAULT_BEAM = 0;
 
-    /** What the ids mean. */
+    /** How the id set filters results. */
     public enum Ids {
-        /** Nothing. */
+        /** The id set is ignored. */
         NONE,
-        /** Only these points may be found. */
+        /** Only points in the id set may be returned. */
         ALLOWED,
-        /** These points are not found. */
+        /** Points in the id set are excluded. */
         DENIED
     }
 
@@ -33,7 +34,7 @@ public final class SearchParameters {
     private @Nullable NanoClock clock;
     private long deadlineNs;
 
-    /** Back to an approximate search of all points with the usual beam. */
+    /** Restores the defaults: an unfiltered approximate search with the default {@code ef} and no deadline. */
     @HotPath
     public SearchParameters reset() {
         ids.clear();
@@ -46,28 +47,31 @@ public final class SearchParameters {
         return this;
     }
 
-    /** Sets how many candidates a search of the graph keeps, {@link #DEFAULT_BEAM} for the usual number. */
+    /** Sets the candidate list size for graph search, or {@link #DEFAULT_BEAM} for the default. */
     @HotPath
     public SearchParameters beam(int candidates) {
         beam = candidates;
         return this;
     }
 
-    /** Has every point compared, graph or not. */
+    /** Sets whether to score every point instead of using the graph. */
     @HotPath
     public SearchParameters exact(boolean wanted) {
         exact = wanted;
         return this;
     }
 
-    /** Sets the worst score that is returned: the least under dot and cosine, the largest distance; NaN for none. */
+    /**
+     * Sets the inclusive score threshold: a minimum for dot and cosine, or a maximum for Euclidean distance. NaN
+     * disables it.
+     */
     @HotPath
     public SearchParameters scoreLimit(float worst) {
         scoreLimit = worst;
         return this;
     }
 
-    /** Sets what {@link #ids} mean; fill them before the search. */
+    /** Sets how {@link #ids} filters results. Populate the set before searching. */
     @HotPath
     public SearchParameters idsMean(Ids meaning) {
         idsMean = meaning;
@@ -75,10 +79,10 @@ public final class SearchParameters {
     }
 
     /**
-     * Allows rows only, by the numbers that {@code PointReader.row} returns. A point that is replaced gets another row, which
-     * the bitmap does not know.
+     * Restricts the search to the given row numbers, as returned by {@code PointReader.row}. An overwritten point
+     * moves to a new row and no longer matches.
      *
-     * @param allowed not changed while a search uses it; null for all
+     * @param allowed allowed rows, or null for all; must not be modified during a search
      */
     @HotPath
     public SearchParameters rows(@Nullable RoaringBitmap allowed) {
@@ -86,7 +90,7 @@ public final class SearchParameters {
         return this;
     }
 
-    /** Ends the search when the clock has passed a time; what was found so far is the answer. */
+    /** Sets a deadline at which the search stops and returns partial results. */
     @HotPath
     public SearchParameters deadline(NanoClock nanoClock, long atNs) {
         clock = nanoClock;
@@ -109,7 +113,7 @@ public final class SearchParameters {
         return scoreLimit;
     }
 
-    /** The ids, to be filled and read. */
+    /** Returns the mutable id set used for filtering. */
     @HotPath
     public IdSet ids() {
         return ids;
@@ -125,7 +129,7 @@ public final class SearchParameters {
         return rows;
     }
 
-    /** Returns whether a point may be found. */
+    /** Returns whether a point passes the id and row filters. */
     @HotPath
     public boolean accepts(int row, long idMost, long idLeast) {
         if (idsMean != Ids.NONE && ids.contains(idMost, idLeast) != (idsMean == Ids.ALLOWED)) {
@@ -134,7 +138,7 @@ public final class SearchParameters {
         return rows == null || rows.contains(row);
     }
 
-    /** Returns whether every point may be found. */
+    /** Returns true if no id or row filter is set. */
     @HotPath
     public boolean acceptsAll() {
         return idsMean == Ids.NONE && rows == null;

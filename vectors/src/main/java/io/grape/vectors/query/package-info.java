@@ -1,7 +1,8 @@
 /**
- * How a search is to be done: how wide, how late, and which points it may find.
+ * Search options: candidate list size, deadline and filters.
  *
- * <p>Values that a caller fills and a searcher reads; reusable, owned by one thread at a time. Nothing here knows a store.
+ * <p>The caller populates these reusable objects and a searcher reads them. They are not thread-safe. This package
+ * does not depend on the store.
  */
 @NullMarked
 package io.grape.vectors.query;

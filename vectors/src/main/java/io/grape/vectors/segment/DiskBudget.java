@@ -10,10 +10,9 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the bytes of a store's files against its limit, and refuses a file before it is made.
+ * Tracks the total size of a store's files against a limit. Space is reserved before a file is created.
  *
- * <p>Every file is mapped, so the same number bounds disk and mapped memory. Any thread may read; files are reserved
- * by the writer and by the id map's maker.
+ * <p>All files are memory-mapped, so the limit bounds both disk usage and mapped memory. Thread-safe.
  */
 public final class DiskBudget {
     private final long limitBytes;
@@ -26,10 +25,10 @@ public final class DiskBudget {
     }
 
     /**
-     * Reserves room for a file of {@code bytes} bytes. What is refused is at no time counted: another thread's file, or a question
-     * whether points fit, would be refused because of it.
+     * Reserves space for a file. A rejected reservation is never counted, even briefly, so it cannot cause a
+     * concurrent reservation or check to fail.
      *
-     * @throws VectorsException BUDGET_EXCEEDED or DISK_FULL; nothing is reserved then
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}
      */
     public void reserve(Path file, long bytes) {
         long used = reservedBytes.get();
@@ -41,7 +40,7 @@ public final class DiskBudget {
         }
     }
 
-    /** As {@link #reserve}, for a file that the store can do without: it leaves {@link DiskSpace#keptBytes} free. */
+    /** Like {@link #reserve}, but for a nonessential file, which must leave {@link DiskSpace#keptBytes} free. */
     public void reserveSpare(Path file, long bytes) {
         requireSpace(file, bytes + space.keptBytes());
         reserve(file, bytes);
@@ -51,8 +50,7 @@ public final class DiskBudget {
         if (used + bytes > limitBytes) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
-                    "file " + file + " needs " + bytes + " bytes; " + used + " of the budget of " + limitBytes
-                            + " are in use: delete points or raise the budget");
+                    "file " + file + " needs " + bytes + " bytes, but " + used + " of the disk budget of " + limitBytes + " bytes are in use; delete points or raise the budget");
         }
     }
 
@@ -62,34 +60,34 @@ public final class DiskBudget {
             if (usable < bytes) {
                 throw new VectorsException(
                         Reason.DISK_FULL,
-                        "file " + file + " needs " + bytes + " bytes; the file system has " + usable + " left");
+                        "file " + file + " needs " + bytes + " bytes, but the file system has only " + usable + " bytes free");
             }
         } catch (IOException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot read the free space for " + file, e);
         }
     }
 
-    /** Counts a file that exists already, without a check. */
+    /** Accounts for an existing file without checking the limit. */
     public void adopt(long bytes) {
         reservedBytes.addAndGet(bytes);
     }
 
-    /** Gives back what a deleted file held. */
+    /** Releases the reservation of a deleted file. */
     public void release(long bytes) {
         reservedBytes.addAndGet(-bytes);
     }
 
-    /** Whether a further {@code bytes} would fit. */
+    /** Returns whether {@code bytes} more would fit within the limit. */
     public boolean fits(long bytes) {
         return reservedBytes.get() + bytes <= limitBytes;
     }
 
-    /** Bytes reserved now. */
+    /** Returns the number of bytes currently reserved. */
     public long reservedBytes() {
         return reservedBytes.get();
     }
 
-    /** The limit. */
+    /** Returns the maximum number of bytes that may be reserved. */
     public long limitBytes() {
         return limitBytes;
     }

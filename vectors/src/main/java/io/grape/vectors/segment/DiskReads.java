@@ -12,23 +12,26 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * Reads that tell which part of a file the disk does not give, as damage of that file. A load from a mapping would be an error in the
- * midst of other work there, or the end of the process. Any thread, one a channel and buffer.
+ * File reads that report device errors as corruption, with the file and offset. Through a memory mapping, the same
+ * error would surface asynchronously or crash the process.
  *
- * <p>Only what the device refuses is damage. A file that may not be opened, or for which the process has no descriptor left, is as whole
- * as before: to take that for damage would be to give up good data.
+ * <p>Other failures, such as denied permission or exhausted file descriptors, are not reported as corruption, because
+ * that could cause intact data to be discarded. Thread-safe if each thread uses its own channel and buffer.
  */
 public final class DiskReads {
-    /** What the system says of a device that does not read; in another language the failure is no damage, and a start is refused. */
+    /**
+     * The OS message for EIO. In other locales it does not match, so the error is reported as an I/O failure and
+     * startup aborts.
+     */
     private static final String DEVICE_ERROR = "Input/output error";
 
     private DiskReads() {}
 
     /**
-     * Fills what remains of a buffer from an offset of a file.
+     * Fills the rest of the buffer, reading from the given file offset.
      *
-     * @throws VectorsException CORRUPT_FILE, naming file and offset, if the disk does not give it or the file ends before;
-     *     IO_FAILED if the channel was closed meanwhile
+     * @throws VectorsException with {@code CORRUPT_FILE} on a read error or a premature end of file, or
+     *     {@code IO_FAILED} if the channel is closed
      */
     public static void fill(FileChannel channel, Path path, long offset, ByteBuffer target) {
         long at = offset;
@@ -41,21 +44,21 @@ public final class DiskReads {
         }
     }
 
-    /** Returns the bytes read, -1 at the file's end; throws as {@link #fill}. */
+    /** Returns the number of bytes read, or -1 at the end of the file. Reports errors like {@link #fill}. */
     private static int readSome(FileChannel channel, Path path, long at, ByteBuffer target) {
         try {
             return channel.read(target, at);
         } catch (ClosedChannelException e) {
-            throw new VectorsException(Reason.IO_FAILED, "reading of " + path + " was broken off", e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot read " + path + ": channel closed", e);
         } catch (IOException e) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "file " + path + " cannot be read at offset " + at + ": the disk says " + e.getMessage(),
+                    "file " + path + " cannot be read at offset " + at + ": " + e.getMessage(),
                     e);
         }
     }
 
-    /** Asks for all of {@code [from, to)}; throws as {@link #fill}. */
+    /** Checks that {@code [from, to)} is readable. Reports errors like {@link #fill}. */
     static void require(FileChannel channel, Path path, long from, long to, ByteBuffer scratch) {
         for (long at = from; at < to; at += scratch.limit()) {
             scratch.clear().limit((int) Math.min(scratch.capacity(), to - at));
@@ -64,9 +67,9 @@ public final class DiskReads {
     }
 
     /**
-     * Returns all that a small file holds.
+     * Reads a small file completely.
      *
-     * @throws VectorsException as {@link #fill}; IO_FAILED also if the file cannot be opened
+     * @throws VectorsException if the file cannot be opened or read; see {@link #fill}
      */
     public static byte[] all(Path path) {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
@@ -82,7 +85,7 @@ public final class DiskReads {
         }
     }
 
-    /** What is thrown for a file that cannot be opened: CORRUPT_FILE if it is the device that fails, IO_FAILED otherwise. */
+    /** Translates a failure to open a file: {@code CORRUPT_FILE} for a device error, otherwise {@code IO_FAILED}. */
     static VectorsException notOpened(Path path, IOException cause) {
         boolean device = cause instanceof FileSystemException failure && DEVICE_ERROR.equals(failure.getReason());
         return new VectorsException(

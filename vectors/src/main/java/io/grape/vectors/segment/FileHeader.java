@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The first 64 bytes of every file of a store.
+ * Writes and validates the 64-byte header of segment and payload files.
  *
  * <pre>
  * FileHeader v1, little-endian
@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
  *      0     8  magic          "GRAPESEG" or "GRAPEPAY", as bytes in this order
  *      8     4  formatVersion  1
  *     12     4  metric         code of the metric; 0 in a payload file
- *     16     4  dimension      components a vector; 0 in a payload file
- *     20     4  strideBytes    from one vector to the next; 0 in a payload file
+ *     16     4  dimension      number of vector dimensions; 0 in a payload file
+ *     20     4  strideBytes    size of a padded vector; 0 in a payload file
  *     24     4  rowCapacity    rows the file can hold; 0 in a payload file
  *     28     4  fileIndex      0, 1, 2... within the store
  *     32     8  fileBytes      length of the file
@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  *     60     4  crc            CRC32C of bytes 0..59
  * </pre>
  *
- * <p>64 bytes, so that the columns behind it start on a cache line. Written once, before any row; never changed.
+ * <p>The size keeps the columns that follow aligned to a cache line. The header is written once, before any row.
  */
 public final class FileHeader {
     /** Length of the header. */

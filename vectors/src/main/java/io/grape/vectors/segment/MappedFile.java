@@ -16,16 +16,17 @@ import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A file of fixed length, mapped for reading and writing as a whole.
+ * A fixed-length file that is memory-mapped in full for reading and writing.
  *
- * <p>A store into a hole of a mapped file on a full disk kills the process, so whoever stores calls {@link #zeroFill}
- * first: it really writes the range and as a rule turns a full disk into an exception (docs/adr/0097). Threads: the creator writes and closes;
- * readers must be pinned while they look at {@link #memory()}.
+ * <p>Writing through the mapping to a sparse region crashes the process if the disk is full. Callers therefore first
+ * allocate the range with {@link #zeroFill}, which on most file systems reports a full disk as an exception.
+ *
+ * <p>The owning thread writes and closes the file. Readers must hold a pin while accessing {@link #memory()}.
  */
 public final class MappedFile implements AutoCloseable {
     /**
-     * What the machine maps as one page instead of 512, where the file system keeps it in one piece. Linux does so if it was written by
-     * one call (ext4 from 6.16 on, XFS); a search's reads then need no look-up of a page each.
+     * Size of a huge page. Linux maps an aligned range as one huge page if it was written in a single call (XFS, and
+     * ext4 since 6.16), which reduces TLB misses during searches.
      */
     public static final int HUGE_PAGE_BYTES = 2 << 20;
 
@@ -49,7 +50,7 @@ public final class MappedFile implements AutoCloseable {
         this.memory = memory;
     }
 
-    /** Makes a new file whose contents are a hole; {@code bytes} must have been reserved from the budget. */
+    /** Creates a sparse file. The caller must have reserved {@code bytes} from the disk budget. */
     public static MappedFile create(Path path, long bytes) {
         try {
             FileChannel channel = FileChannel.open(
@@ -61,9 +62,10 @@ public final class MappedFile implements AutoCloseable {
     }
 
     /**
-     * Opens a file that must have this length.
+     * Opens an existing file of the given length.
      *
-     * @throws VectorsException CORRUPT_FILE when the file is missing or has another length, or the disk does not give its first page
+     * @throws VectorsException with {@code CORRUPT_FILE} if the file is missing, has a different length, or its first
+     *     page is unreadable
      */
     public static MappedFile open(Path path, long bytes) {
         if (!Files.isRegularFile(path)) {
@@ -89,7 +91,7 @@ public final class MappedFile implements AutoCloseable {
         if (actual != bytes) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "file " + path + " has " + actual + " bytes instead of " + bytes + ": truncated or foreign");
+                    "file " + path + " has " + actual + " bytes instead of " + bytes + "; it is truncated or belongs to another store");
         }
     }
 
@@ -106,12 +108,12 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
-    /** Where the file lies. */
+    /** Returns the path of the file. */
     public Path path() {
         return path;
     }
 
-    /** The whole file. */
+    /** Returns the mapping of the whole file. */
     public MemorySegment memory() {
         return memory;
     }
@@ -121,35 +123,37 @@ public final class MappedFile implements AutoCloseable {
         return memory.address();
     }
 
-    /** Length in bytes. */
+    /** Returns the file length. */
     public long bytes() {
         return memory.byteSize();
     }
 
     /**
-     * Writes zeros to {@code [from, to)}, so that later stores into the mapping find blocks that exist. For bytes that are stored
-     * to once, in order: where the range holds a whole huge page, it becomes one.
+     * Allocates disk blocks for {@code [from, to)} by writing zeros, in huge pages where possible. Intended for
+     * append-only data.
      *
-     * @throws VectorsException DISK_FULL
+     * @throws VectorsException with {@code DISK_FULL} if the write fails
      */
     public void zeroFill(long from, long to) {
         zeroFill(zeros, from, to, HUGE_PAGE_BYTES);
     }
 
-    /** As {@link #zeroFill}, for another thread than the writer's, which leaves the range alone meanwhile. */
+    /**
+     * Like {@link #zeroFill}, but callable from a background thread. The writer must not access the range meanwhile.
+     */
     void zeroFillBeside(long from, long to) {
         zeroFill(ZEROS.duplicate(), from, to, HUGE_PAGE_BYTES);
     }
 
     /**
-     * As {@link #zeroFill}, for bytes that change here and there for as long as the file lives: what was written by one call is
-     * written to the disk again as a whole whenever a byte of it has changed.
+     * Like {@link #zeroFill}, but in 4 KiB pages. Intended for randomly updated data, because changing one byte of a
+     * huge page writes back all of it.
      */
     public void zeroFillInPages(long from, long to) {
         zeroFill(zeros, from, to, PAGE_BYTES);
     }
 
-    /** One call for each piece, which begins at a multiple of its length, a power of two. */
+    /** Issues one write per aligned chunk. The chunk size must be a power of two. */
     private void zeroFill(ByteBuffer source, long from, long to, int pieceBytes) {
         try {
             for (long at = from; at < to; ) {
@@ -162,16 +166,19 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
-    /** Returns where the page ends that holds a byte, or the file if that is sooner; the length of a page is a power of two. */
+    /**
+     * Returns the end of the page that contains {@code offset}, capped at the file length. The page size must be a
+     * power of two.
+     */
     long endOfPage(long offset, int pageBytes) {
         return Math.min(bytes(), (offset & -pageBytes) + pageBytes);
     }
 
     /**
-     * Writes zeros as {@link #zeroFill} does, up to the end of a huge page.
+     * Like {@link #zeroFill}, but extends the range to the next huge page boundary.
      *
-     * @param limit where what is filled ends at the latest
-     * @return where the zeros end
+     * @param limit maximum end offset
+     * @return the end offset of the filled range
      */
     public long zeroFillAhead(long from, long to, long limit) {
         long end = Math.min(limit, endOfPage(to - 1, HUGE_PAGE_BYTES));
@@ -180,9 +187,9 @@ public final class MappedFile implements AutoCloseable {
     }
 
     /**
-     * Writes bytes from {@code from} on, which readers of the mapping then see.
+     * Writes through the channel at offset {@code from}. The data becomes visible in the mapping.
      *
-     * @throws VectorsException DISK_FULL
+     * @throws VectorsException with {@code DISK_FULL} if the write fails
      */
     @HotPath
     public void write(ByteBuffer bytes, long from) {
@@ -196,7 +203,10 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
-    /** As {@link #write}, into a range that was filled, through the mapping: that may cost page faults, and waits for nobody who writes to the file. */
+    /**
+     * Writes to an allocated range through the mapping. Unlike {@link #write}, this may incur page faults but does
+     * not contend for the inode lock.
+     */
     @HotPath
     void store(ByteBuffer bytes, long from) {
         int length = bytes.remaining();
@@ -206,21 +216,21 @@ public final class MappedFile implements AutoCloseable {
 
     private VectorsException notWritten(long from, long to, IOException cause) {
         return new VectorsException(
-                Reason.DISK_FULL, "cannot write bytes " + from + ".." + to + " of " + path + ": disk full?", cause);
+                Reason.DISK_FULL, "cannot write bytes " + from + ".." + to + " of " + path + "; the disk may be full", cause);
     }
 
     /**
-     * Asks the disk for {@code [from, to)}, before it is looked at through the mapping.
+     * Checks that {@code [from, to)} is readable, before it is accessed through the mapping.
      *
-     * @throws VectorsException CORRUPT_FILE, naming the offset, if it does not give it
+     * @throws VectorsException with {@code CORRUPT_FILE}, naming the offset, if a read fails
      */
     public void requireReadable(long from, long to) {
         DiskReads.require(channel, path, from, to, ByteBuffer.allocateDirect(READ_BYTES));
     }
 
     /**
-     * Sends {@code [from, to)} to the disk a huge page at a time, but for a last part of one, so that {@link #force} finds little left: while
-     * much is forced at once, everybody else's forces wait. Any thread; a failure is as final.
+     * Syncs {@code [from, to)} one huge page at a time, skipping a trailing partial page. Call before {@link #force},
+     * because one large sync stalls other syncs on the device. Thread-safe. A failure is fatal.
      */
     public void forceInPieces(long from, long to) {
         try {
@@ -228,21 +238,21 @@ public final class MappedFile implements AutoCloseable {
                 memory.asSlice(at, HUGE_PAGE_BYTES).force();
             }
         } catch (UncheckedIOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot force " + path, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot sync " + path, e);
         }
     }
 
-    /** Forces everything written so far to the device. A failure is final: the caller stops. */
+    /** Syncs all writes to the device. A failure is fatal and must not be retried. */
     public void force() {
         try {
             memory.force();
             channel.force(true);
         } catch (IOException | RuntimeException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot force " + path, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot sync " + path, e);
         }
     }
 
-    /** Unmaps the file. No reader may be pinned. */
+    /** Unmaps and closes the file. No reader may hold a pin. */
     @Override
     public void close() {
         arena.close();

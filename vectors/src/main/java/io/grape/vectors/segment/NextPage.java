@@ -6,11 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the page that a file's writer needs next filled with zeros by another thread. The system takes milliseconds to find and clear 2 MiB, and
- * every entry behind the one that needs them would wait as long.
+ * Zero-fills the next page of a file in the background. Allocating and clearing 2 MiB takes milliseconds, which would
+ * otherwise stall the writer.
  *
- * <p>Nothing depends on the helper: what it has not begun when the writer {@link #take takes} the page is left to the writer, and no zero is
- * written after that. The writer takes the lock only when it needs more zeros, and waits for a helper that is at work. Threads: the file's writer, and the helper in {@link #run}.
+ * <p>Preallocation is best effort. When the writer needs more space it calls {@link #take}, which waits for a running
+ * task or cancels one that has not started, so zeros never overwrite data. {@link #run} executes on the executor; all
+ * other methods are called by the writer thread.
  */
 final class NextPage implements Runnable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NextPage.class);
@@ -22,13 +23,20 @@ final class NextPage implements Runnable {
     private long to;
     private long filledTo;
 
-    /** @param helper may be late, or never come */
+    /**
+     * Creates a preallocator.
+     *
+     * @param helper runs the background task; it may delay or drop it
+     */
     NextPage(MappedFile file, Executor helper) {
         this.file = file;
         this.helper = helper;
     }
 
-    /** Asks for {@code [begin, end)}, unless that is empty. The writer leaves it alone until it has taken it. */
+    /**
+     * Requests that a range be zero-filled, unless it is empty. The writer must not access the range until it has
+     * called {@link #take}.
+     */
     void want(long begin, long end) {
         if (begin >= end) {
             return;
@@ -41,12 +49,15 @@ final class NextPage implements Runnable {
         helper.execute(this);
     }
 
-    /** Returns whether a helper is at work, or may begin. The system lets one thread at a time write to a file, so a write would wait for it. */
+    /** Returns whether a task is queued or running, in which case a channel write could block on the inode lock. */
     boolean isPending() {
         return isWanted;
     }
 
-    /** Waits for a helper that is at work, and turns away one that is not; returns where the last page that a helper filled ends, or 0. */
+    /**
+     * Waits for a running task or cancels a queued one. Returns the end offset of the last preallocated page, or 0 if
+     * there is none.
+     */
     synchronized long take() {
         isWanted = false;
         return filledTo;
@@ -61,7 +72,7 @@ final class NextPage implements Runnable {
             file.zeroFillBeside(from, to);
             filledTo = to;
         } catch (VectorsException e) {
-            LOGGER.debug("left to the writer, who is told if it fails again: {}", e.getMessage());
+            LOGGER.debug("Page preallocation failed, the writer will retry: reason=\"{}\"", e.getMessage());
         } finally {
             isWanted = false;
         }

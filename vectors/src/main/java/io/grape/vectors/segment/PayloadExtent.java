@@ -8,16 +8,16 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A file of opaque payload bytes behind a {@link FileHeader}; a row names its payload by extent, offset and length.
+ * An append-only file of opaque payloads. A row references its payload by extent, offset and length.
  *
  * <pre>
  * Payload extent v1
  * offset  size   field    meaning
- *      0    64   header   see FileHeader
- *     64     *   payload  bytes as given, each payload padded to 8
+ *      0    64   header   see {@link FileHeader}
+ *     64     *   payload  raw payloads, each padded to a multiple of 8 bytes
  * </pre>
  *
- * <p>Threads as for {@link Segment}. Space of replaced payloads is given back by a copy of the store (docs/adr/0068).
+ * <p>Single writer; readers must hold a pin. Compaction reclaims the space of replaced payloads.
  */
 public final class PayloadExtent implements AutoCloseable {
     private static final int ALIGNMENT_BYTES = 8;
@@ -35,7 +35,7 @@ public final class PayloadExtent implements AutoCloseable {
         this.prepared = used;
     }
 
-    /** Makes an empty extent; its bytes must have been reserved. */
+    /** Creates an empty extent. The caller must have reserved its size from the disk budget. */
     public static PayloadExtent create(Path path, long bytes, int index) {
         MappedFile file = MappedFile.create(path, bytes);
         try {
@@ -48,7 +48,7 @@ public final class PayloadExtent implements AutoCloseable {
         }
     }
 
-    /** Opens an extent as it was at a checkpoint. */
+    /** Opens an extent at its checkpointed length. */
     public static PayloadExtent open(Path path, long bytes, int index, long used) {
         MappedFile file = MappedFile.open(path, bytes);
         try {
@@ -60,16 +60,16 @@ public final class PayloadExtent implements AutoCloseable {
         }
     }
 
-    /** Whether a payload of {@code length} bytes fits. */
+    /** Returns whether a payload of {@code length} bytes fits. */
     @HotPath
     public boolean fits(int length) {
         return used + length <= mapping.capacity();
     }
 
     /**
-     * Makes sure that {@code length} bytes may be stored. Writer only.
+     * Allocates disk blocks for the next {@code length} bytes. Writer thread only.
      *
-     * @throws io.grape.vectors.model.VectorsException DISK_FULL; nothing changed then
+     * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL}, leaving the extent unchanged
      */
     @HotPath
     public void prepare(int length) {
@@ -80,38 +80,39 @@ public final class PayloadExtent implements AutoCloseable {
         }
     }
 
-    /** Appends bytes after {@link #prepare}; returns their offset. Writer only. */
+    /** Appends a payload and returns its offset. Call {@link #prepare} first. Writer thread only. */
     @HotPath
     public int append(DirectBuffer source, int offset, int length) {
         long at = used;
         source.boundsCheck(offset, length);
         mapping.putBytes(Objects.checkFromIndexSize((int) at, length, mapping.capacity()), source, offset, length);
-        // Where the file's length is no multiple, nothing is padded behind its end: an opening would refuse the count.
+        // Do not pad past the end of an unaligned file; manifest validation would reject the length.
         used = Math.min(mapping.capacity(), (at + length + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES);
         return (int) at;
     }
 
     /**
-     * Copies a payload out.
+     * Copies a payload to {@code target}.
      *
-     * @throws IndexOutOfBoundsException if a damaged row names bytes outside the file, also where Agrona's own checks are off
+     * @throws IndexOutOfBoundsException if a corrupt row references bytes outside the file, even when Agrona's bounds
+     *     checks are disabled
      */
     @HotPath
     public void read(int offset, int length, ExpandableArrayBuffer target) {
         target.putBytes(0, mapping, Objects.checkFromIndexSize(offset, length, mapping.capacity()), length);
     }
 
-    /** Bytes in use, header included. */
+    /** Returns the number of bytes in use, including the header. */
     public long used() {
         return used;
     }
 
-    /** Length of the file. */
+    /** Returns the file length. */
     public long bytes() {
         return file.bytes();
     }
 
-    /** Forces the file. Writer only. */
+    /** Syncs the file. Writer thread only. */
     public void force() {
         file.force();
     }

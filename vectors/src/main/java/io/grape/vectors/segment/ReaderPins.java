@@ -9,12 +9,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Epoch-based reclamation (K. Fraser, "Practical lock-freedom", 2004, section 5.2.3): a resource is closed only when
- * every reader that could have seen it has left.
+ * Epoch-based reclamation (K. Fraser, "Practical lock-freedom", 2004, section 5.2.3). A resource is closed only after
+ * every reader that could have seen it has finished.
  *
- * <p>A reader owns one {@link Pin}, announces the epoch it entered in, and clears it on leaving. The writer takes a
- * resource out of reach first, then retires it; a pin that was set later cannot reach it. Threads: {@code retire} and
- * {@code reclaim} belong to the writer; a pin belongs to its reader; {@code newPin} is for anyone.
+ * <p>Each reader owns a {@link Pin}, in which it publishes the current epoch for the duration of a read. The writer
+ * makes a resource unreachable before retiring it, so readers that enter later cannot see it.
+ *
+ * <p>Only the writer thread calls {@link #retire} and {@link #reclaim}. Any thread may call {@link #newPin}.
  */
 public final class ReaderPins {
     private static final long IDLE = Long.MAX_VALUE;
@@ -26,42 +27,42 @@ public final class ReaderPins {
 
     private record Retired(long epoch, Runnable close) {}
 
-    /** A reader's place; at most one thread uses it at a time. */
+    /** A reader's registration. Used by at most one thread at a time. */
     public final class Pin {
-        // Alone on its cache lines as far as the object layout allows: readers on other cores write theirs often.
+        // A separate object per pin reduces false sharing between readers.
         private final AtomicLong entered = new AtomicLong(IDLE);
 
-        /** Keeps everything reachable from now on mapped until {@link #leave}. */
+        /** Starts a read. All reachable resources stay mapped until {@link #leave}. */
         @HotPath
         public void enter() {
             entered.set(epoch.get());
         }
 
-        /** Lets go. Nothing seen since {@link #enter} may be used any more. */
+        /** Ends a read. Resources obtained since {@link #enter} must no longer be used. */
         @HotPath
         public void leave() {
             entered.setRelease(IDLE);
         }
 
-        /** Gives the place up. */
+        /** Unregisters this pin. */
         public void close() {
             pins.remove(this);
         }
     }
 
-    /** A place for a new reader. */
+    /** Registers a pin for a new reader. */
     public Pin newPin() {
         Pin pin = new Pin();
         pins.add(pin);
         return pin;
     }
 
-    /** Queues a resource that no new reader can reach any more. */
+    /** Schedules the closing of a resource that new readers can no longer reach. */
     public void retire(Runnable close) {
         retired.add(new Retired(epoch.getAndIncrement(), close));
     }
 
-    /** Closes what no reader holds; returns how many. */
+    /** Closes the retired resources that no reader pins, and returns their count. */
     public int reclaim() {
         if (retired.isEmpty()) {
             return 0;
@@ -75,7 +76,10 @@ public final class ReaderPins {
         return free.size();
     }
 
-    /** Closes all that is retired, and waits for the readers that hold it. The writer's, or of a thread that it has left the store to. */
+    /**
+     * Closes all retired resources, waiting for readers as necessary. Called by the writer, or by a thread that has
+     * taken ownership of the store.
+     */
     public void reclaimAll() {
         while (hasRetired()) {
             if (reclaim() == 0) {
@@ -84,7 +88,7 @@ public final class ReaderPins {
         }
     }
 
-    /** Whether something waits to be closed. */
+    /** Returns whether any resource is waiting to be closed. */
     @HotPath
     public boolean hasRetired() {
         return !retired.isEmpty();

@@ -13,17 +13,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * All segments and payload files of a store, and the sequence up to which readers may look.
+ * Holds a store's segments and payload files, and the sequence number visible to readers.
  *
- * <h2>What a reader sees</h2>
+ * <h2>Visibility</h2>
  *
- * Each operation has a sequence number. An appended row carries it as {@code createdAt}, the row it replaces or removes
- * as {@code deletedAt}; only then is the sequence published. A reader takes the published sequence S once and counts a
- * row if {@code createdAt <= S} and it was not deleted at or before S. Of a row and its replacement exactly one passes,
- * whatever the writer does meanwhile, because both carry the same number: multi-version concurrency without locks. The
- * files never move, and dead rows stay until compaction, so a slow reader stays right.
+ * <p>Reads use lock-free multi-version concurrency control. The writer records each operation's sequence number as
+ * {@code createdAt} of the appended row and as {@code deletedAt} of the row that it replaces or removes, and then
+ * publishes the number. A reader takes the published sequence number S as its snapshot, and sees a row if
+ * {@code createdAt <= S} and the row was not deleted at or before S. Exactly one of a row and its replacement is
+ * therefore visible. Rows never move and deleted rows remain until compaction, so a snapshot stays valid for slow
+ * readers.
  *
- * <p>Threads: one writer; pinned readers use the accessors with acquire semantics.
+ * <p>Single writer. Readers hold a pin and use the acquire accessors.
  */
 public final class RowTable implements AutoCloseable {
     private final Path directory;
@@ -38,7 +39,11 @@ public final class RowTable implements AutoCloseable {
     private volatile long published;
     private long oldest;
 
-    /** @param helper prepares pages ahead of the writer; may be late, or never come */
+    /**
+     * Creates a table with no open files.
+     *
+     * @param helper preallocates pages in the background; it may delay or drop tasks
+     */
     public RowTable(Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor helper) {
         this.helper = helper;
         this.directory = directory;
@@ -48,15 +53,16 @@ public final class RowTable implements AutoCloseable {
         this.ahead = new VectorsAhead(layout);
     }
 
-    /** Opens the files that a checkpoint names and deletes the ones made after it. Before any reader exists. */
+    /**
+     * Opens the files listed in a checkpoint and deletes those created after it. Must be called before any reader
+     * exists.
+     */
     public void open(StoreManifest manifest) {
         StoreManifest.Sizes sizes = manifest.sizes();
         if (sizes.segmentRows() != layout.rowCapacity() || sizes.extentBytes() != extentBytes) {
             throw new VectorsException(
                     Reason.SHAPE_MISMATCH,
-                    "store " + directory + " has " + sizes.segmentRows() + " rows a segment and payload files of "
-                            + sizes.extentBytes() + " bytes; the configuration asks for " + layout.rowCapacity()
-                            + " and " + extentBytes);
+                    "store " + directory + " has " + sizes.segmentRows() + " rows per segment and payload files of " + sizes.extentBytes() + " bytes, but the configuration specifies " + layout.rowCapacity() + " and " + extentBytes);
         }
         deleteAfter(sizes.segments(), manifest.extentUsed().length);
         long left = manifest.rows();
@@ -76,34 +82,34 @@ public final class RowTable implements AutoCloseable {
         published = manifest.sequence();
     }
 
-    /** Segments in order of creation; the array is never changed. */
+    /** Returns the segments in creation order. The array is copy-on-write. */
     @HotPath
     public Segment[] segmentsAcquire() {
         return segments;
     }
 
-    /** First operation as of which rows can be read; 0 unless they are the copy of others. */
+    /** Returns the oldest readable snapshot sequence number, which is 0 unless the store was created by compaction. */
     @HotPath
     public long oldest() {
         return oldest;
     }
 
-    /** Last published operation. */
+    /** Returns the last published sequence number. */
     @HotPath
     public long publishedAcquire() {
         return published;
     }
 
-    /** Lets readers see everything up to {@code sequence}. Writer only. */
+    /** Makes all operations up to {@code sequence} visible to readers. Writer thread only. */
     @HotPath
     public void publish(long sequence) {
         published = sequence;
     }
 
     /**
-     * The segment that takes the next row, prepared for it. Writer only.
+     * Returns the segment for the next row, with space for that row allocated. Writer thread only.
      *
-     * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing changed then
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
      */
     @HotPath
     public Segment openSegment() {
@@ -120,10 +126,11 @@ public final class RowTable implements AutoCloseable {
     }
 
     /**
-     * Writes the vectors of the next rows ahead, if they are enough to be worth it; if not, makes room for them in small pages. Writer only.
+     * Writes the vectors of a large batch in bulk before its rows are appended. For a small batch, only allocates
+     * space, in small pages. Writer thread only.
      *
-     * @param vectors holds them one behind the other from {@code offset}
-     * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing visible changed then
+     * @param vectors contiguous vectors starting at {@code offset}
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
      */
     @HotPath
     public void writeAhead(int count, DirectBuffer vectors, int offset) {
@@ -134,16 +141,19 @@ public final class RowTable implements AutoCloseable {
         }
     }
 
-    /** Returns the row that has the vector of the upsert that begins, or -1. Writer only; once for each upsert. */
+    /**
+     * Returns the row that holds the prewritten vector of the next upsert, or -1. The writer calls this once per
+     * upsert.
+     */
     @HotPath
     public int nextAhead() {
         return ahead.next();
     }
 
     /**
-     * Appends a payload; returns its reference, 0 for an empty one. Writer only.
+     * Appends a payload and returns its reference, or 0 if it is empty. Writer thread only.
      *
-     * @throws VectorsException BUDGET_EXCEEDED, DISK_FULL; nothing visible changed then
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
      */
     @HotPath
     public long appendPayload(DirectBuffer payload, int offset, int length) {
@@ -160,29 +170,29 @@ public final class RowTable implements AutoCloseable {
         return (long) (extents.length - 1) << Integer.SIZE | at;
     }
 
-    /** Copies a row's payload out. Pinned readers. */
+    /** Copies a payload to {@code target}. Readers must hold a pin. */
     @HotPath
     public void readPayload(long payloadRef, int length, ExpandableArrayBuffer target) {
         extents[(int) (payloadRef >>> Integer.SIZE)].read((int) payloadRef, length, target);
     }
 
-    /** Rows appended, dead ones included. */
+    /** Returns the number of rows, including deleted rows. */
     public long rowCount() {
         Segment[] all = segments;
         return all.length == 0 ? 0 : (long) (all.length - 1) * layout.rowCapacity() + all[all.length - 1].rowsAcquire();
     }
 
-    /** Length of a segment file. */
+    /** Returns the length of a segment file. */
     public long segmentBytes() {
         return layout.fileBytes();
     }
 
-    /** Number of payload files. */
+    /** Returns the number of payload files. */
     public int extentCount() {
         return extents.length;
     }
 
-    /** Forces all files. Writer only. */
+    /** Syncs all files. Writer thread only. */
     public void force() {
         for (Segment segment : segments) {
             segment.force();
@@ -192,7 +202,7 @@ public final class RowTable implements AutoCloseable {
         }
     }
 
-    /** Bytes in use in each payload file. Writer only. */
+    /** Returns the bytes in use in each payload file. Writer thread only. */
     public long[] extentUsed() {
         PayloadExtent[] all = extents;
         long[] used = new long[all.length];
@@ -202,14 +212,17 @@ public final class RowTable implements AutoCloseable {
         return used;
     }
 
-    /** Bytes of new files that {@code points} more points with {@code payloadBytes} in all would need. Any thread. */
+    /**
+     * Returns the size of the new files needed for {@code points} more points whose payloads total
+     * {@code payloadBytes}. Thread-safe.
+     */
     public long newFileBytes(long points, long payloadBytes) {
         Segment[] all = segments;
         long freeRows = all.length == 0 ? 0 : layout.rowCapacity() - all[all.length - 1].rowsAcquire();
         long moreSegments = ceilDiv(Math.max(0, points - freeRows), layout.rowCapacity());
         PayloadExtent[] files = extents;
         long freePayload = files.length == 0 ? 0 : extentBytes - files[files.length - 1].used();
-        // Each payload may lose 7 bytes to alignment, and a file's end when it does not fit.
+        // Allow for up to 7 bytes of padding per payload, and for unused space at the end of each file.
         long needed = payloadBytes == 0 ? 0 : payloadBytes + Long.BYTES * points;
         long moreExtents = ceilDiv(Math.max(0, needed - freePayload), extentBytes / 2);
         return moreSegments * layout.fileBytes() + moreExtents * extentBytes;
@@ -270,7 +283,7 @@ public final class RowTable implements AutoCloseable {
                 }
             }
         } catch (IOException | NumberFormatException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot clean " + directory, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot delete files created after the checkpoint in " + directory, e);
         }
     }
 
@@ -298,7 +311,7 @@ public final class RowTable implements AutoCloseable {
         return "payload-" + index;
     }
 
-    /** Unmaps everything. No reader may be pinned. */
+    /** Unmaps all files. No reader may hold a pin. */
     @Override
     public void close() {
         for (Segment segment : segments) {

@@ -13,11 +13,12 @@ import java.util.concurrent.Executor;
 import org.agrona.DirectBuffer;
 
 /**
- * A run of rows in one mapped file; see {@link SegmentLayout} for its bytes.
+ * A fixed-capacity, append-only sequence of rows in one memory-mapped file. See {@link SegmentLayout} for the format.
  *
- * <p>Rows are only ever appended. The writer fills row {@code n}, then publishes {@code n + 1} with release; a reader
- * that acquired the count sees whole rows below it. The one field that changes later is {@code deletedAt}. Threads: one
- * writer; readers must be pinned, because the file is unmapped behind them.
+ * <p>The writer fills row {@code n} and then publishes the count {@code n + 1} with release semantics, so readers see
+ * only complete rows. Only {@code deletedAt} changes after publication.
+ *
+ * <p>Single writer. Readers must hold a pin to keep the file mapped.
  */
 public final class Segment implements AutoCloseable {
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -27,10 +28,13 @@ public final class Segment implements AutoCloseable {
     private static final VarHandle ROWS;
     private static final ValueLayout.OfInt ANY = ValueLayout.JAVA_INT_UNALIGNED;
     private static final int WRITE_AHEAD_BYTES = 1 << 20;
-    /** Within the page that the first vectors share with other columns, which cannot be a huge one: a node may have a thousand small stores. */
+    /**
+     * Allocation step until the vector column reaches its first huge page boundary. It is small because a node may
+     * have a thousand nearly empty stores.
+     */
     private static final int FIRST_AHEAD_BYTES = 1 << 17;
 
-    /** Of vectors that come a few at a time; smaller ones gained nothing more. */
+    /** Allocation step for vectors written in small batches. */
     static final int SMALL_PAGE_BYTES = 1 << 19;
 
     private static final int LINE_BYTES = 64;
@@ -55,10 +59,10 @@ public final class Segment implements AutoCloseable {
     private final NextPage nextPage;
 
     private int preparedRows;
-    /** Offset up to which the file has blocks for vectors. */
+    /** Offset up to which disk blocks for vectors are allocated. */
     private long preparedVectors;
 
-    @SuppressWarnings("unused") // through ROWS
+    @SuppressWarnings("unused") // accessed through ROWS
     private int rows;
 
     private Segment(MappedFile file, SegmentLayout layout, int index, Executor helper) {
@@ -76,9 +80,9 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * Makes an empty segment; its bytes must have been reserved.
+     * Creates an empty segment. The caller must have reserved its size from the disk budget.
      *
-     * @param helper prepares pages ahead of the writer; may be late, or never come
+     * @param helper preallocates pages in the background; it may delay or drop tasks
      */
     public static Segment create(Path path, SegmentLayout layout, int index, Executor helper) {
         MappedFile file = MappedFile.create(path, layout.fileBytes());
@@ -93,8 +97,8 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * Opens a segment as it was at a checkpoint: rows behind {@code checkpointRows} are forgotten, deletions after
-     * {@code checkpointSequence} undone.
+     * Opens a segment and rolls it back to a checkpoint, discarding rows beyond {@code checkpointRows} and undoing
+     * deletions after {@code checkpointSequence}.
      */
     public static Segment open(
             Path path, SegmentLayout layout, int index, int checkpointRows, long checkpointSequence, Executor helper) {
@@ -119,34 +123,37 @@ public final class Segment implements AutoCloseable {
         }
     }
 
-    /** Place of this segment within its store. */
+    /** Returns the index of this segment within its store. */
     public int index() {
         return index;
     }
 
-    /** Where the columns lie. */
+    /** Returns the column layout. */
     public SegmentLayout layout() {
         return layout;
     }
 
-    /** The whole file, for kernels; vectors start at {@link #vectorOffset(int)}. */
+    /** Returns the mapping of the whole file, for use by kernels; see {@link #vectorOffset(int)}. */
     public MemorySegment memory() {
         return memory;
     }
 
-    /** Published rows. */
+    /** Returns the number of published rows. */
     @HotPath
     public int rowsAcquire() {
         return (int) ROWS.getAcquire(this);
     }
 
-    /** Publishes rows below {@code count}. Writer only. */
+    /** Publishes the first {@code count} rows. Writer thread only. */
     @HotPath
     public void rowsRelease(int count) {
         ROWS.setRelease(this, count);
     }
 
-    /** Published rows that existed at {@code sequence}; createdAt rises with the row, so this is a binary search. */
+    /**
+     * Returns the number of rows appended as of {@code sequence}, by binary search on the ascending {@code createdAt}
+     * column.
+     */
     @HotPath
     public int rowsAt(long sequence) {
         int high = rowsAcquire();
@@ -166,9 +173,9 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * Makes sure that {@code row} may be stored to, by writing zeros some rows ahead. Writer only.
+     * Ensures that disk blocks for {@code row} are allocated, preallocating for later rows too. Writer thread only.
      *
-     * @throws io.grape.vectors.model.VectorsException DISK_FULL; nothing changed then
+     * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL}, with no visible change
      */
     @HotPath
     public void prepareRow(int row) {
@@ -179,8 +186,8 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * Has the vectors of the next rows lie in small pages, for a short write that somebody waits for: all replicas would clear a huge page in the
-     * same moment, and hold up the writes behind it (docs/adr/0096). Writer only; throws as {@link #prepareRow}.
+     * Allocates small pages for a small, latency-sensitive batch. With huge pages, all replicas would stall on
+     * clearing a page at the same time. Writer thread only; fails like {@link #prepareRow}.
      */
     @HotPath
     void prepareFewVectors(int count) {
@@ -188,12 +195,13 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * As a rule in huge pages. Besides what that spares searches, the system interrupts every core of the process for each page that it writes to the
-     * disk.
+     * Allocates vector space. Huge pages are preferred: they reduce TLB misses in searches and TLB shootdowns during
+     * writeback.
      */
     @HotPath
     private void prepareVectors(int endRow, int pageBytes) {
-        // A kernel reads a few rows beyond the last, and what is read before it is written gets the smallest pages.
+        // Kernels read a few rows past the end, and a range that is read before it is written is mapped with 4 KiB
+        // pages.
         long to = vectorOffset(Math.min(layout.rowCapacity(), endRow + SegmentLayout.ROW_MULTIPLE));
         if (to > preparedVectors) {
             preparePages(to, pageBytes);
@@ -208,7 +216,8 @@ public final class Segment implements AutoCloseable {
             preparedVectors = end;
         }
         if (!isInFirstPage(preparedVectors)) {
-            // Now, so that the writer has no zeros to write while its helper holds the file.
+            // Allocate the other columns now, so that the writer does not contend with the preallocator for the inode
+            // lock.
             prepareColumns((preparedVectors - vectorOffset) / layout.strideBytes());
             nextPage.want(preparedVectors, file.endOfPage(preparedVectors, pageBytes));
         }
@@ -236,10 +245,10 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * Writes the vectors of rows that are not published yet, as they lie in the file: they need no {@link #prepareRow}. Writer only.
+     * Writes the vectors of unpublished rows in bulk. Does not require {@link #prepareRow}. Writer thread only.
      *
-     * @param rows vectors with their padding, one behind the other
-     * @throws io.grape.vectors.model.VectorsException DISK_FULL
+     * @param rows contiguous padded vectors
+     * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL} if the write fails
      */
     @HotPath
     void writeVectors(int row, ByteBuffer rows) {
@@ -251,7 +260,10 @@ public final class Segment implements AutoCloseable {
         }
     }
 
-    /** Fills the fixed columns of an unpublished row. Writer only, after {@link #prepareRow}. */
+    /**
+     * Writes the id, version and sequence numbers of an unpublished row. Call {@link #prepareRow} first. Writer
+     * thread only.
+     */
     @HotPath
     public void writePoint(int row, long idMost, long idLeast, long version, long createdAt) {
         long idAt = FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row;
@@ -262,14 +274,14 @@ public final class Segment implements AutoCloseable {
         memory.set(LONG, deletedAtOffset + (long) Long.BYTES * row, 0L);
     }
 
-    /** Names the payload of an unpublished row. Writer only. */
+    /** Sets the payload reference of an unpublished row. Writer thread only. */
     @HotPath
     public void writePayloadRef(int row, long payloadRef, int payloadBytes) {
         memory.set(LONG, layout.payloadRefOffset() + (long) Long.BYTES * row, payloadRef);
         memory.set(INT, layout.payloadBytesOffset() + (long) Integer.BYTES * row, payloadBytes);
     }
 
-    /** Copies {@code dimension} little-endian floats into an unpublished row. Writer only. */
+    /** Copies {@code dimension} little-endian floats into an unpublished row. Writer thread only. */
     @HotPath
     public void writeVector(int row, DirectBuffer vector, int offset) {
         int bytes = layout.dimension() * Float.BYTES;
@@ -281,7 +293,7 @@ public final class Segment implements AutoCloseable {
         }
     }
 
-    /** Sets the reciprocal of an unpublished row's norm. Writer only. */
+    /** Sets the reciprocal of an unpublished row's norm. Writer thread only. */
     @HotPath
     public void writeInverseNorm(int row, float inverseNorm) {
         memory.set(FLOAT, layout.inverseNormOffset() + (long) Float.BYTES * row, inverseNorm);
@@ -295,22 +307,22 @@ public final class Segment implements AutoCloseable {
         }
     }
 
-    /** First byte of a row's vector in {@link #memory()}. */
+    /** Returns the offset of a row's vector in {@link #memory()}. */
     @HotPath
     public long vectorOffset(int row) {
         return vectorOffset + (long) layout.strideBytes() * row;
     }
 
-    /** Where that is in {@link AddressSpace#ALL}. */
+    /** Returns the address of a row's vector in {@link AddressSpace#ALL}. */
     @HotPath
     public long vectorAddress(int row) {
         return address + vectorOffset(row);
     }
 
     /**
-     * Reads ahead what scoring and returning a row takes, but for its payload.
+     * Prefetches the data needed to score and return a row, except its payload.
      *
-     * @return what was read, so that reading it is not left out
+     * @return a value that the caller must store, so that the JIT cannot eliminate the loads
      */
     @HotPath
     public long touch(int row) {
@@ -328,73 +340,73 @@ public final class Segment implements AutoCloseable {
                 + AddressSpace.ALL.get(ANY, address + layout.inverseNormOffset() + (long) Float.BYTES * row);
     }
 
-    /** Most significant half of the id. */
+    /** Returns the most significant 64 bits of the id. */
     @HotPath
     public long idMost(int row) {
         return memory.get(LONG, FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row);
     }
 
-    /** Least significant half of the id. */
+    /** Returns the least significant 64 bits of the id. */
     @HotPath
     public long idLeast(int row) {
         return memory.get(LONG, FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row + Long.BYTES);
     }
 
-    /** The caller's version of the point. */
+    /** Returns the caller-assigned version of the point. */
     @HotPath
     public long version(int row) {
         return memory.get(LONG, versionOffset + (long) Long.BYTES * row);
     }
 
-    /** Sequence of the operation that appended the row. */
+    /** Returns the sequence number at which the row was appended. */
     @HotPath
     public long createdAt(int row) {
         return memory.get(LONG, createdAtOffset + (long) Long.BYTES * row);
     }
 
-    /** Sequence of the operation that replaced or removed the row, 0 while it is live. */
+    /** Returns the sequence number at which the row was replaced or removed, or 0 if it is live. */
     @HotPath
     public long deletedAtAcquire(int row) {
         return (long) LONG_HANDLE.getAcquire(memory, deletedAtOffset + (long) Long.BYTES * row);
     }
 
-    /** Sets the sequence that ends the row. Writer only. */
+    /** Marks the row as deleted at {@code sequence}. Writer thread only. */
     @HotPath
     public void deletedAtRelease(int row, long sequence) {
         LONG_HANDLE.setRelease(memory, deletedAtOffset + (long) Long.BYTES * row, sequence);
     }
 
-    /** Whether a published row is part of the snapshot at {@code sequence}. */
+    /** Returns whether a row that was appended by {@code sequence} is still live in that snapshot. */
     @HotPath
     public boolean visibleAt(int row, long sequence) {
         long deletedAt = deletedAtAcquire(row);
         return deletedAt == 0 || deletedAt > sequence;
     }
 
-    /** Extent and offset of the payload. */
+    /** Returns the payload reference, which packs the extent and the offset. */
     @HotPath
     public long payloadRef(int row) {
         return memory.get(LONG, layout.payloadRefOffset() + (long) Long.BYTES * row);
     }
 
-    /** Length of the payload, 0 for none. */
+    /** Returns the payload length, or 0 if there is no payload. */
     @HotPath
     public int payloadBytes(int row) {
         return memory.get(INT, layout.payloadBytesOffset() + (long) Integer.BYTES * row);
     }
 
-    /** Reciprocal of the vector's norm. */
+    /** Returns the reciprocal of the vector's norm. */
     @HotPath
     public float inverseNorm(int row) {
         return memory.get(FLOAT, layout.inverseNormOffset() + (long) Float.BYTES * row);
     }
 
-    /** Forces the file. Writer only. */
+    /** Syncs the file. Writer thread only. */
     public void force() {
         file.force();
     }
 
-    /** Length of the file. */
+    /** Returns the file length. */
     public long bytes() {
         return file.bytes();
     }

@@ -1,7 +1,7 @@
 package io.grape.vectors.segment;
 
 /**
- * Where the columns of a segment lie: structure of arrays behind a {@link FileHeader}, each of {@code n} rows.
+ * Columnar layout of a segment file: a {@link FileHeader} followed by one array of {@code n} values per field.
  *
  * <pre>
  * Segment v1, little-endian; n = rowCapacity, a multiple of 16
@@ -17,29 +17,29 @@ package io.grape.vectors.segment;
  *      +       stride n      vector         float32, padded with zeros to 64 B                  plain, before publish
  * </pre>
  *
- * <p>n is a multiple of 16 so that every column starts on a cache line, also the ones of four bytes, and so that a
- * kernel that takes four rows at a time stays inside the file.
+ * <p>n is a multiple of 16 so that every column starts on a cache line, including the 4-byte columns, and so that a
+ * kernel that reads four rows at a time stays within the file.
  *
  * @param metricCode code of the metric
- * @param dimension components a vector
+ * @param dimension number of vector dimensions
  * @param strideBytes bytes from one vector to the next, a multiple of 64
- * @param rowCapacity rows a segment holds, a multiple of {@value #ROW_MULTIPLE}
+ * @param rowCapacity number of rows per segment, a multiple of {@value #ROW_MULTIPLE}
  */
 public record SegmentLayout(int metricCode, int dimension, int strideBytes, int rowCapacity) {
     /** Row capacities are multiples of this. */
     public static final int ROW_MULTIPLE = 16;
 
-    /** The layout named in the header of a payload file, which has no rows. */
+    /** Placeholder layout for the header of a payload file. */
     static final SegmentLayout NO_ROWS = new SegmentLayout(0, 0, 0, 0);
 
-    /** Bytes of a row beside its vector. */
+    /** Size of a row excluding its vector. */
     public static final int COLUMN_BYTES = 56;
 
     static final int ID_BYTES = 2 * Long.BYTES;
 
     public SegmentLayout {
         if (rowCapacity % ROW_MULTIPLE != 0 || strideBytes % 64 != 0 || strideBytes < dimension * Float.BYTES) {
-            throw new IllegalArgumentException("rows " + rowCapacity + ", stride " + strideBytes);
+            throw new IllegalArgumentException("invalid segment layout: rowCapacity=" + rowCapacity + " strideBytes=" + strideBytes + " dimension=" + dimension);
         }
     }
 

@@ -20,32 +20,32 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a store as they were at a moment, read while the store goes on.
+ * A point-in-time view of a store's files that can be read while the store accepts writes.
  *
- * <p>Rows and payloads are only ever appended, and the one field that changes later says when: so the bytes of any earlier
- * moment can be told from what the files hold now. Rows and payloads behind it read as zeros, deletions after it as not
- * made. Two replicas that applied the same operations read the same bytes. Needs the files only, not the store that writes
- * them.
+ * <p>Rows and payloads are append-only, and deletions record their sequence number, so any earlier state can be
+ * reconstructed from the current files. Later rows and payloads read as zeros, and later deletions are undone.
+ * Replicas that applied the same operations produce identical bytes.
  *
- * <p>Thread: any one. The files must not be deleted while an image is in use.
+ * <p>An image needs only the files, not the open store, and may be used from any one thread. The files must not be
+ * deleted while it is in use.
  *
- * @param directory of the store
- * @param layout of its segments
- * @param manifest the moment
+ * @param directory directory of the store
+ * @param layout layout of its segments
+ * @param manifest the state that the image represents
  */
 public record StoreImage(Path directory, SegmentLayout layout, StoreManifest manifest) {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG_HANDLE = LONG.varHandle();
-    /** A constant: a layout that is made for each access makes each access a hundred times as long. */
+    /** Must be a constant: creating the layout per access is about 100 times slower. */
     private static final ValueLayout.OfLong UNALIGNED_LONG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private static final int PIECE_BYTES = 1 << 19;
 
-    /** A file that was not there at an earlier moment. */
+    /** Returned by {@link #fileAt} for a file that the earlier image does not have. */
     public static final int NEW_FILE = -1;
 
-    /** The image of a store of a shape. */
+    /** Creates an image, deriving the segment layout from the vector parameters. */
     public static StoreImage of(Path directory, VectorShape shape, StoreManifest manifest) {
         SegmentLayout layout = new SegmentLayout(
                 shape.metric().code(),
@@ -55,18 +55,18 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         return new StoreImage(directory, layout, manifest);
     }
 
-    /** Number of files: segments, then payload files. */
+    /** Returns the number of files. Segments are numbered first, then payload files. */
     public int fileCount() {
         return manifest.sizes().segments() + manifest.extentUsed().length;
     }
 
-    /** Name of a file within the directory. */
+    /** Returns the name of a file within the directory. */
     public String fileName(int file) {
         int segments = manifest.sizes().segments();
         return file < segments ? RowTable.segmentName(file) : RowTable.extentName(file - segments);
     }
 
-    /** Length of a file. */
+    /** Returns the length of a file. */
     public long fileBytes(int file) {
         return isSegment(file) ? layout.fileBytes() : manifest.sizes().extentBytes();
     }
@@ -76,12 +76,12 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
     }
 
     /**
-     * Sends to disk what was appended since an earlier moment, piece by piece, so that {@link #force} finds little left to do: while
-     * much is forced at once, everybody else's forces wait.
+     * Syncs the data appended since an earlier image in small chunks. Call before {@link #force}, because one large
+     * sync stalls other syncs on the device.
      *
-     * @param before the earlier moment; null if there is none
-     * @param pause  told after each piece how many bytes of this moment it had
-     * @throws VectorsException IO_FAILED, as {@link #force}
+     * @param before manifest of the earlier image, or null if there is none
+     * @param pause called after each chunk with the number of this image's bytes that it contained
+     * @throws VectorsException with {@code IO_FAILED}, which is fatal
      */
     public void writeAhead(@Nullable StoreManifest before, IntConsumer pause) {
         int segments = manifest.sizes().segments();
@@ -102,19 +102,20 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
             force(segments + extent, from, manifest.extentUsed()[extent], PIECE_BYTES, pause);
         }
         if (stride * (manifest.rows() - (before == null ? 0 : before.rows())) >= MappedFile.HUGE_PAGE_BYTES) {
-            // That took its time, and the store has gone on: a force of the file takes the rows behind this moment too.
+            // More rows may have been appended meanwhile. The final sync would include them, so flush them in chunks
+            // too.
             long end = layout.vectorOffset() + stride * rowsOf(manifest, segments - 1);
             force(segments - 1, end, layout.fileBytes(), MappedFile.HUGE_PAGE_BYTES, _ -> pause.accept(0));
         }
     }
 
-    /** Rows of a segment at a moment. */
+    /** Returns the number of rows in a segment according to a manifest. */
     private long rowsOf(StoreManifest moment, int segment) {
         int capacity = layout.rowCapacity();
         return Math.clamp(moment.rows() - (long) segment * capacity, 0, capacity);
     }
 
-    /** Returns the number that a file of this image had at an earlier moment of the same store, or {@link #NEW_FILE}. */
+    /** Returns the index that a file had in an earlier image of the same store, or {@link #NEW_FILE}. */
     public int fileAt(StoreManifest before, int file) {
         int segmentsBefore = before.sizes().segments();
         if (isSegment(file)) {
@@ -125,11 +126,10 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
     }
 
     /**
-     * Tells without reading whether bytes must be as they were at an earlier moment, since rows and payloads are only appended and only
-     * one column changes later.
+     * Returns whether a byte range is certainly unchanged since an earlier image, judging from the manifests alone.
      *
-     * @param before an earlier moment of the same store, at which the file was there
-     * @return false if they may differ
+     * @param before manifest of an earlier image of the same store that contains the file
+     * @return false if the range may have changed
      */
     public boolean isAsBefore(StoreManifest before, int file, long offset, int length) {
         long end = offset + length;
@@ -149,18 +149,21 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
     }
 
     /**
-     * Tells whether bytes may be a hole: they read as zeros, and a store that is opened at this moment writes them before it looks at them. Most of a
-     * small store is.
+     * Returns whether a byte range may be left sparse: it reads as zeros, and a store opened from this image writes
+     * it before reading it. This holds for most of a small store.
      */
     public boolean isUnused(int file, long offset, int length) {
-        // A kernel reads a few rows beyond the last.
+        // Kernels read a few rows past the end.
         return usedRanges(file, SegmentLayout.ROW_MULTIPLE).stream()
                 .noneMatch(used -> used.from() < offset + length && offset < used.to());
     }
 
     private record Range(long from, long to) {}
 
-    /** The header, and the payloads or each column as far as it has rows, and so many more. */
+    /**
+     * Returns the ranges occupied by the header and by the payloads or columns, extending each column by the given
+     * number of rows.
+     */
     private List<Range> usedRanges(int file, int moreRows) {
         if (!isSegment(file)) {
             return List.of(
@@ -204,14 +207,14 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                 pause.accept(bytes);
             }
         } catch (IOException | RuntimeException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot force " + path, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot sync " + path, e);
         }
     }
 
     /**
-     * Makes durable what the files held when this was called, and their names. The store may go on meanwhile.
+     * Syncs all files and their directory. The store may continue to write concurrently.
      *
-     * @throws VectorsException IO_FAILED: final, as nobody knows what the disk holds then
+     * @throws VectorsException with {@code IO_FAILED}, which is fatal because the state on disk is then unknown
      */
     public void force() {
         for (int file = 0; file < fileCount(); file++) {
@@ -222,22 +225,22 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                         .force();
                 channel.force(true);
             } catch (IOException | RuntimeException e) {
-                throw new VectorsException(Reason.IO_FAILED, "cannot force " + path, e);
+                throw new VectorsException(Reason.IO_FAILED, "cannot sync " + path, e);
             }
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot force " + directory, e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot sync directory " + directory, e);
         }
     }
 
     /**
      * Opens a file for reading.
      *
-     * @throws VectorsException CORRUPT_FILE when it is missing or has another length
+     * @throws VectorsException with {@code CORRUPT_FILE} if it is missing or has the wrong length
      */
-    @SuppressWarnings("MustBeClosedChecker") // closed with what is returned
+    @SuppressWarnings("MustBeClosedChecker") // owned by the returned OpenFile
     public OpenFile open(int file) {
         Path path = directory.resolve(fileName(file));
         if (!Files.isRegularFile(path)) {
@@ -251,8 +254,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                 if (actual != fileBytes(file)) {
                     throw new VectorsException(
                             Reason.CORRUPT_FILE,
-                            "file " + path + " has " + actual + " bytes instead of " + fileBytes(file)
-                                    + ": truncated or foreign");
+                            "file " + path + " has " + actual + " bytes instead of " + fileBytes(file) + "; it is truncated or belongs to another store");
                 }
                 MemorySegment memory = channel.map(FileChannel.MapMode.READ_ONLY, 0, actual, arena);
                 return new OpenFile(channel, arena, memory, file);
@@ -266,7 +268,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         }
     }
 
-    /** A file of the image. One thread at a time. */
+    /** An open file of the image. Not thread-safe. */
     public final class OpenFile implements AutoCloseable {
         private final FileChannel channel;
         private final Arena arena;
@@ -281,20 +283,20 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         }
 
         /**
-         * Copies bytes of the moment out; {@code offset} and {@code length} are multiples of 8.
+         * Reads a range as of the image's snapshot. {@code offset} and {@code length} must be multiples of 8.
          *
-         * @throws VectorsException CORRUPT_FILE, naming file and offset, if the disk does not give them
+         * @throws VectorsException with {@code CORRUPT_FILE}, naming the file and offset, if the read fails
          */
         public void read(long offset, int length, MemorySegment target) {
             if (((offset | length) & (Long.BYTES - 1)) != 0) {
-                throw new IllegalArgumentException("offset " + offset + ", length " + length);
+                throw new IllegalArgumentException("offset " + offset + " and length " + length + " must be multiples of 8");
             }
             MemorySegment bytes = target.asSlice(0, length).fill((byte) 0);
             for (Range used : usedRanges(file, 0)) {
                 long from = Math.max(used.from(), offset);
                 long to = Math.min(used.to(), offset + length);
                 if (from < to) {
-                    // A read and not a copy of the mapping: it tells of a page that the disk does not give.
+                    // Read through the channel, which unlike the mapping reports a device error as an exception.
                     DiskReads.fill(
                             channel,
                             directory.resolve(fileName(file)),
@@ -307,7 +309,10 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
             }
         }
 
-        /** Read again one by one: a copy of many bytes may tear a field that the writer sets meanwhile. */
+        /**
+         * Clears deletions newer than the snapshot. Rereads each value atomically, because the bulk read may have
+         * torn a concurrent update.
+         */
         private void undoDeletions(long column, long rows, long offset, int length, MemorySegment target) {
             long from = Math.max(column, offset);
             long to = Math.min(column + Long.BYTES * rows, offset + length);

@@ -11,37 +11,36 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * What a checkpoint holds: enough to bring every file back to that moment.
+ * Checkpoint metadata of a store, sufficient to roll every file back to the checkpoint.
  *
  * <pre>
  * Manifest v2, little-endian
- * offset  size  field          meaning
- *      0     8  magic          "GRAPEMAN"
- *      8     4  formatVersion  2
- *     12     4  segments       number of segment files
- *     16     4  extents        number of payload files
- *     20     4  segmentRows    row capacity of a segment
- *     24     8  position       the caller's log position
- *     32     8  sequence       last operation applied
- *     40     8  live           points that are not deleted
- *     48     8  stateHash      order-free hash of the live points
- *     56     8  rows           rows of all segments; all but the last are full
- *     64     8  extentBytes    length of a payload file
- *     72     8  oldest         first operation as of which the store can be read
- *     80   8 e  extentUsed     bytes in use, one for each payload file
- *      +     4  crc            CRC32C of all before
+ * offset  size  field           meaning
+ *      0     8  magic           "GRAPEMAN"
+ *      8     4  formatVersion   2
+ *     12     4  segments        number of segment files
+ *     16     4  extents         number of payload files, e
+ *     20     4  segmentRows     row capacity of a segment
+ *     24     8  position        the caller's log position
+ *     32     8  sequence        sequence number of the last applied operation
+ *     40     8  liveCount       number of live points
+ *     48     8  stateHash       order-independent hash of the live points
+ *     56     8  rows            total number of rows; all segments but the last are full
+ *     64     8  extentBytes     length of a payload file
+ *     72     8  oldestSequence  oldest readable snapshot sequence number
+ *     80   8 e  extentUsed      bytes in use in each payload file
+ *      +     4  crc             CRC32C of all preceding bytes
  * </pre>
  *
- * <p>Written to a temporary file, forced, renamed over the old one, and the directory forced: there is always exactly
- * one whole manifest.
+ * <p>The file is replaced atomically: a temporary file is written, synced and renamed, and the directory is synced.
  *
  * @param position the caller's log position
- * @param sequence last operation applied
- * @param live points that are not deleted
- * @param stateHash order-free hash of the live points
- * @param rows rows in all segments
- * @param sizes number of segments and lengths fixed by the configuration
- * @param oldest first operation as of which the store can be read: what had died by then is not in it
+ * @param sequence sequence number of the last applied operation
+ * @param live number of live points
+ * @param stateHash order-independent hash of the live points
+ * @param rows total number of rows
+ * @param sizes segment count and configured file sizes
+ * @param oldest oldest readable snapshot sequence number; rows deleted by then have been compacted away
  * @param extentUsed bytes in use in each payload file
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
@@ -55,7 +54,7 @@ public record StoreManifest(
         long oldest,
         long[] extentUsed) {
     /**
-     * What the files were made with.
+     * The segment count and the sizes that the files were created with.
      *
      * @param segments number of segment files
      * @param segmentRows row capacity of a segment
@@ -68,16 +67,17 @@ public record StoreManifest(
     private static final long MAGIC = 0x4E414D4550415247L; // "GRAPEMAN"
     private static final String NAME = "manifest";
 
-    /** Whether the directory holds a manifest. */
+    /** Returns whether the directory contains a manifest. */
     public static boolean exists(Path directory) {
         return Files.exists(directory.resolve(NAME));
     }
 
     /**
-     * Returns the manifest of a directory, or makes that of an empty store.
+     * Reads the manifest in a directory, or writes one for an empty store if there is none.
      *
-     * @param sizes of a store that is made
-     * @throws VectorsException CORRUPT_FILE also when there are segments and no manifest, UNSUPPORTED_VERSION, IO_FAILED
+     * @param sizes file sizes for a new store
+     * @throws VectorsException with {@code CORRUPT_FILE} (also if there are segments but no manifest),
+     *     {@code UNSUPPORTED_VERSION} or {@code IO_FAILED}
      */
     public static StoreManifest readOrCreate(Path directory, Sizes sizes) {
         if (exists(directory)) {
@@ -91,7 +91,7 @@ public record StoreManifest(
         return empty;
     }
 
-    /** Returns what an empty store is, which can be read as of an operation and later ones. */
+    /** Returns the manifest of an empty store with the given oldest readable sequence number. */
     public static StoreManifest empty(Sizes sizes, long oldest) {
         return new StoreManifest(0, 0, 0, 0, 0, sizes, oldest, new long[0]);
     }
@@ -114,7 +114,11 @@ public record StoreManifest(
         return bytes.array();
     }
 
-    /** Writes this manifest so that it survives, or throws IO_FAILED and leaves the old one. */
+    /**
+     * Atomically and durably replaces the manifest in a directory.
+     *
+     * @throws VectorsException with {@code IO_FAILED} if the write fails
+     */
     public void write(Path directory) {
         ByteBuffer bytes = ByteBuffer.wrap(encode());
         try {
@@ -125,9 +129,9 @@ public record StoreManifest(
     }
 
     /**
-     * Reads the manifest of a directory.
+     * Reads the manifest in a directory.
      *
-     * @throws VectorsException CORRUPT_FILE or UNSUPPORTED_VERSION
+     * @throws VectorsException with {@code CORRUPT_FILE} or {@code UNSUPPORTED_VERSION}
      */
     public static StoreManifest read(Path directory) {
         Path path = directory.resolve(NAME);
@@ -135,19 +139,19 @@ public record StoreManifest(
     }
 
     /**
-     * Reads a manifest from its bytes.
+     * Decodes and validates a manifest.
      *
-     * @param path names where they came from, for the message
-     * @throws VectorsException CORRUPT_FILE or UNSUPPORTED_VERSION
+     * @param path source of the bytes, for error messages
+     * @throws VectorsException with {@code CORRUPT_FILE} or {@code UNSUPPORTED_VERSION}
      */
     public static StoreManifest decode(byte[] content, Path path) {
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (content.length < FIXED_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is not a manifest, or truncated");
+            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a manifest");
         }
         int crcOffset = content.length - Integer.BYTES;
         if (bytes.getInt(crcOffset) != crc(content, crcOffset)) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " fails its checksum");
+            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: checksum mismatch");
         }
         int version = bytes.getInt(8);
         if (version != FORMAT_VERSION) {
@@ -157,7 +161,7 @@ public record StoreManifest(
         }
         int extents = bytes.getInt(16);
         if (extents < 0 || FIXED_BYTES + (long) Long.BYTES * extents != crcOffset) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " names " + extents + " payload files");
+            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: payload file count " + extents + " does not match its length");
         }
         long[] used = new long[extents];
         for (int i = 0; i < extents; i++) {
@@ -174,7 +178,7 @@ public record StoreManifest(
                 used);
         if (!manifest.isPossible()) {
             throw new VectorsException(
-                    Reason.CORRUPT_FILE, "file " + path + " passes its checksum and is impossible: " + manifest.sizes);
+                    Reason.CORRUPT_FILE, "file " + path + " has a valid checksum but inconsistent values: " + manifest.sizes);
         }
         return manifest;
     }

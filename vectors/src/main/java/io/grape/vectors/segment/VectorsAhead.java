@@ -6,24 +6,25 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
- * Vectors of a batch that are in the file before their rows are filled: written in a few large pieces, which spares the page
- * faults of a store into the mapping for each.
+ * Writes the vectors of a batch in a few large writes before their rows are appended, avoiding the page faults of
+ * writing each through the mapping.
  *
- * <p>Each upsert asks once, so one that failed leaves row and count apart, and those behind it store their vectors themselves. Writer
- * only. Allocates nothing once there was a batch of the usual size.
+ * <p>Each upsert calls {@link #next} once. After a failed upsert the returned rows no longer match the row count, so
+ * the remaining upserts write their own vectors. Writer thread only. Does not allocate once the buffer has grown to
+ * the batch size.
  */
 final class VectorsAhead {
-    /** No row was written ahead. */
+    /** Indicates that no prewritten row remains. */
     static final int NONE = -1;
 
-    /** Below, a call to the system costs more than it saves. */
+    /** For smaller batches, the system call costs more than it saves. */
     private static final int LEAST_BYTES = 16 << 10;
 
     private static final int MOST_PIECE_BYTES = 1 << 18;
 
     private final SegmentLayout layout;
     private final int vectorBytes;
-    /** Rows as they lie in the file; the padding between them is never written to and stays zero. */
+    /** Staging buffer in the file's row layout. The padding is never written and stays zero. */
     private ByteBuffer piece = ByteBuffer.allocate(0);
 
     private int pieceBytes;
@@ -35,13 +36,13 @@ final class VectorsAhead {
         this.vectorBytes = layout.dimension() * Float.BYTES;
     }
 
-    /** Returns whether so many vectors are worth it. */
+    /** Returns whether {@code count} vectors are enough to benefit from a bulk write. */
     @HotPath
     boolean isWorthIt(int count) {
         return (long) count * vectorBytes >= LEAST_BYTES;
     }
 
-    /** Writes vectors that lie one behind the other behind the rows of a segment, as many as it has room for. */
+    /** Writes contiguous vectors after the segment's last row, up to its capacity. */
     @HotPath
     void write(Segment segment, int count, DirectBuffer vectors, int offset) {
         int stride = layout.strideBytes();
@@ -67,13 +68,13 @@ final class VectorsAhead {
         endRow = end;
     }
 
-    /** No further than needed: a node may have many stores. */
+    /** Grows the buffer on demand, because a node may have many stores. */
     private void grow(int neededBytes) {
         pieceBytes = Math.min(MOST_PIECE_BYTES, BitUtil.findNextPositivePowerOfTwo(neededBytes));
         piece = ByteBuffer.allocateDirect(pieceBytes / layout.strideBytes() * layout.strideBytes());
     }
 
-    /** Returns the row that has the vector of the upsert that begins, or {@link #NONE}. */
+    /** Returns the row that holds the next upsert's vector, or {@link #NONE}. */
     @HotPath
     int next() {
         return nextRow < endRow ? nextRow++ : NONE;

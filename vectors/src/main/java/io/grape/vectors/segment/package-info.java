@@ -1,8 +1,9 @@
 /**
- * Off-heap, file-backed storage of rows and payloads, and what makes sharing it safe: the disk budget, the manifest
- * of a checkpoint, and the pins that keep a file mapped while a reader is inside it.
+ * Memory-mapped storage of rows and payloads, with the disk budget, the checkpoint manifest, and the reader pins that
+ * keep files mapped during reads. Start with {@link RowTable}.
  *
- * <p>One thread writes; any thread reads what was published. Nothing here knows ids' meaning, queries or indexes.
+ * <p>One thread writes, and any thread may read published rows. This package treats ids as opaque and does not depend
+ * on queries or indexes.
  */
 @NullMarked
 package io.grape.vectors.segment;

@@ -3,22 +3,22 @@ package io.grape.vectors.unindexed;
 import io.grape.platform.HotPath;
 
 /**
- * Centres by their distance from a query, the nearest first. Few are asked for, so each is looked for when it is: a minimum of ints takes
- * no branch, where a sort mispredicts a thousand. Owned by one thread.
+ * Returns centroids in order of increasing distance from a query. A search needs only a few, so each is found by a
+ * branchless minimum scan instead of by sorting. Not thread-safe.
  */
 final class CentreOrder {
-    /** All have had their turn. */
+    /** Returned by {@link #next} when no centroid remains. */
     static final int NONE = -1;
 
     private static final int NUMBER = Centres.COUNT - 1;
 
     private final float[] distances = new float[Centres.COUNT];
-    /** Bits of a distance, which sort as it does, with the number of its centre in place of the last ones. */
+    /** Sort keys: the float bits of each distance, with the centroid index in the low bits. */
     private final int[] keys = new int[Centres.COUNT];
 
     private int left;
 
-    /** Begins with a query in the space of the centres. */
+    /** Scores all centroids against a rotated, centered query and restarts the iteration. */
     @HotPath
     void begin(Centres centres, float[] query, float squaredLength) {
         centres.score(query, distances);
@@ -29,7 +29,7 @@ final class CentreOrder {
         left = Centres.COUNT;
     }
 
-    /** Returns the nearest centre that was not returned yet, or {@link #NONE}. */
+    /** Removes and returns the nearest remaining centroid, or returns {@link #NONE}. */
     @HotPath
     int next() {
         if (left == 0) {
@@ -44,7 +44,7 @@ final class CentreOrder {
         return least & NUMBER;
     }
 
-    /** The squared distance of a centre. */
+    /** Returns the squared distance from the query to a centroid. */
     @HotPath
     float distance(int centre) {
         return distances[centre];

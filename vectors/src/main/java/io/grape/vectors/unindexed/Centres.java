@@ -6,19 +6,20 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * Points among the rows, each of which is near the rows of its cluster (Lloyd's k-means over a sample), in the space of the graph's codes.
+ * Cluster centroids, trained incrementally with Lloyd's k-means on a sample of rotated, centered rows. Coordinates
+ * are stored in dimension-major order.
  *
- * <p>Component by component, all centres of one behind the other. One thread calls {@link #improve} until it is done; any searches with them
- * then.
+ * <p>One thread calls {@link #improve} until it returns true. After that, any thread may use the centroids for
+ * scoring.
  */
 final class Centres {
-    /** Centres, and clusters of rows. */
+    /** Number of clusters. */
     static final int COUNT = 1 << 8;
 
-    /** Rows to make them of, at most: of a quarter as many, clusters are so unequal that a search looks at a third more rows. */
+    /** Upper limit on the sample. Much smaller samples give unbalanced clusters, so searches scan more rows. */
     private static final int MOST_SAMPLED = 1 << 14;
 
-    /** One row of so many is in the sample, so that they take about a hundredth of the time that linking does. */
+    /** One in this many rows is sampled, which keeps training at about 1% of the indexing time. */
     private static final int SAMPLE_DIVISOR = 8;
 
     private static final int TURNS = 4;
@@ -27,33 +28,32 @@ final class Centres {
     private final int rowCount;
     private final int sampled;
     private final float[] components;
-    /** Half the squared length of each. */
     private final float[] halves = new float[COUNT];
 
-    /** Only needed to make them, and gone when they are made. */
+    /** Per-cluster coordinate sums, released when training ends. */
     private float[] sums;
 
     private final int[] counts = new int[COUNT];
     private final float[] vector;
     private final float[] scores = new float[COUNT];
-    /** Draws the same sample in each turn. */
+    /** Reseeded so that every iteration draws the same sample. */
     private SplittableRandom sample;
 
     private int turn;
     private int next;
 
-    /** Where the sample is read. */
+    /** Source of training rows. */
     @FunctionalInterface
     interface Rows {
-        /** Copies a row, in the space of the codes. */
+        /** Copies a row's rotated, centered vector. */
         void read(int row, float[] into);
     }
 
     /**
-     * Begins with some of the rows for centres.
+     * Initializes the centroids from random rows.
      *
-     * @param rowCount  rows to draw from
-     * @param dimension components of each
+     * @param rowCount number of rows to sample from
+     * @param dimension number of vector dimensions
      */
     Centres(Rows rows, int rowCount, int dimension) {
         this.rows = rows;
@@ -73,7 +73,7 @@ final class Centres {
         measure();
     }
 
-    /** Rows that there were when they were begun. */
+    /** Returns the number of rows at the start of training. */
     int rowCount() {
         return rowCount;
     }
@@ -86,9 +86,9 @@ final class Centres {
     }
 
     /**
-     * Goes on with some rows of the sample.
+     * Processes up to {@code count} sampled rows.
      *
-     * @return whether the centres are where they should be
+     * @return whether training is complete
      */
     boolean improve(int count) {
         for (int left = count; left > 0 && turn < TURNS; left--) {
@@ -109,7 +109,7 @@ final class Centres {
         return true;
     }
 
-    /** Moves each centre to the mean of the rows that were nearest to it; one that had none stays. */
+    /** Moves each centroid to the mean of its assigned rows. Centroids of empty clusters are unchanged. */
     private void move() {
         for (int i = 0; i < components.length; i++) {
             int count = counts[i % COUNT];
@@ -124,22 +124,22 @@ final class Centres {
     }
 
     /**
-     * Scores all centres for a vector: half the squared distance, less what is the same for all.
+     * Computes {@code |c|^2 / 2 - <q, c>} for each centroid c, which ranks centroids by distance from the query q.
      *
-     * @param into takes {@link #COUNT} scores
+     * @param into receives {@link #COUNT} scores
      */
     @HotPath
     void score(float[] query, float[] into) {
         CentreScores.score(query, components, halves, into);
     }
 
-    /** A component of a centre. */
+    /** Returns coordinate {@code i} of a centroid. */
     @HotPath
     float component(int centre, int i) {
         return components[i * COUNT + centre];
     }
 
-    /** Returns the nearest centre; writes over the scores. */
+    /** Returns the nearest centroid, overwriting the given array with the scores. */
     @HotPath
     int nearest(float[] query, float[] into) {
         score(query, into);

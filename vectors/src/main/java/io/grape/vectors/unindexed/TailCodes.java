@@ -15,29 +15,30 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bit a component of rows that wait to be linked, in blocks of 32 for {@link FastScan}: RaBitQ (Gao and Long, SIGMOD 2024) in the
- * space of the graph's codes. Rows that are near each other lie together, so that a search need not look at all, and the bits are the
- * signs s of what a row differs from the centre c of its cluster, r. Its squared distance from a query q is about {@code |q - c|^2 +
- * offset - factor <q, s>}, so one table of a query serves all clusters.
+ * An in-memory IVF structure of binary RaBitQ codes (Gao and Long, SIGMOD 2024) for rows not yet in the graph.
  *
- * <p>A window of rows: it begins where the graph ended when the tail grew long, follows the rows that arrive, and loses chunks
- * of which all rows are linked. Threads: {@link #work} the builder's; any reads {@link #window}. Chunks are freed by the collector
- * once no search holds them.
+ * <p>Rows are transformed like the graph's codes, clustered, and stored in {@link FastScan} blocks. A row's code s
+ * holds the signs of its residual r from the cluster centroid c. Its squared distance from a query q is about
+ * {@code |q - c|^2 + offset - factor <q, s>}, so one lookup table per query serves all clusters.
+ *
+ * <p>The codes cover a sliding window that grows as rows arrive and drops chunks whose rows are all indexed. The
+ * builder thread calls {@link #work}, and any thread may read the window. Dropped chunks are freed by the garbage
+ * collector once no search references them.
  */
 public final class TailCodes {
-    /** Shorter tails are compared row by row: preparing a query for codes costs as much as some hundred rows. */
+    /** Smaller backlogs are scored exactly, because preparing a query costs as much as scoring several hundred rows. */
     static final int LEAST_ROWS = 1 << 10;
 
-    /** Rows that are coded at most; those behind are compared. Bounds the memory, as the limit of the tail does sooner. */
+    /** Maximum number of encoded rows, which bounds memory use. Further rows are scored exactly. */
     static final int MOST_ROWS = 1 << 20;
 
-    /** Rows that are linked before chunks are looked for that have no others. */
+    /** Number of rows indexed between checks for chunks to drop. */
     private static final int ROWS_TO_DROP = 1 << 11;
 
-    /** So many times as many rows ask for new centres. */
+    /** Centroids are retrained when the row count has grown by this factor. */
     private static final int GROWN = 4;
 
-    /** Of a step towards new centres, or codes around them: about as long as it takes to link a row. */
+    /** Rows per retraining or re-encoding step. A step takes about as long as one graph insertion. */
     private static final int ROWS_A_STEP = 1 << 6;
 
     private static final Window NONE = new Window(new Chunk[Centres.COUNT][0], null, true, 0, 0);
@@ -51,12 +52,12 @@ public final class TailCodes {
     private final float[] scores = new float[Centres.COUNT];
     private @Nullable Centres centres;
     private @Nullable Centres unfinished;
-    /** Takes the place of the window when it has caught up with it: the same rows around better centres. */
+    /** The same rows, being re-encoded with retrained centroids. Replaces the window once it has caught up. */
     private @Nullable Window successor;
 
     private volatile Window window = NONE;
 
-    /** What is only written, and a copy that is being made, needs no codes. */
+    /** Set once searches are expected. Write-only collections and compaction targets need no codes. */
     private volatile boolean isSearched;
 
     private volatile boolean wasScanned;
@@ -70,7 +71,7 @@ public final class TailCodes {
         this.blockBytes = groups() * FastScan.GROUP_BYTES;
     }
 
-    /** Codes of up to {@value #ROWS} rows of a cluster: blocks one behind the other, and what turns their sums into distances, by place. */
+    /** The binary codes and correction terms of up to {@value #ROWS} rows of one cluster. */
     static final class Chunk {
         static final int ROWS = 1 << 8;
 
@@ -79,7 +80,7 @@ public final class TailCodes {
         final float[] factors = new float[ROWS];
         /** {@code |r|^2 + factor <c, s>}. */
         final float[] offsets = new float[ROWS];
-        /** Which rows they are, in the order in which they arrived. */
+        /** Row numbers in ascending order. */
         final int[] rows = new int[ROWS];
 
         private volatile int count;
@@ -88,13 +89,13 @@ public final class TailCodes {
             blocks = Arena.ofAuto().allocate((long) ROWS / FastScan.ROWS * blockBytes, FastScan.GROUP_BYTES * 4L);
         }
 
-        /** Rows that it has; what lies behind them is still being written. */
+        /** Returns the number of published rows. Later entries may be partially written. */
         @HotPath
         int countAcquire() {
             return count;
         }
 
-        /** The first of so many places whose row is not below a number. */
+        /** Returns the index of the first entry that is at least {@code row}, searching the given number of entries. */
         @HotPath
         int firstFrom(int row, int places) {
             if (rows[0] >= row) {
@@ -105,13 +106,16 @@ public final class TailCodes {
         }
     }
 
-    /** Rows that have codes: from {@link #from} to {@link #end}, which grows; chunks may have others besides. */
+    /**
+     * The encoded rows from {@link #from} up to {@link #end}, which grows. Chunks may also contain rows outside this
+     * range.
+     */
     static final class Window {
         /** Chunks of each cluster. */
         final Chunk[][] clusters;
 
         final @Nullable Centres centres;
-        /** Whether the rows have their {@link EarlyCodes} too, which they do unless the graph had no room. */
+        /** Whether {@link EarlyCodes} also wrote 4-bit codes for these rows. False if the graph ran out of space. */
         final boolean hasLevels;
 
         final int from;
@@ -125,30 +129,33 @@ public final class TailCodes {
             this.end = end;
         }
 
-        /** Rows before it are coded, from {@link #from} on. */
+        /** Returns the exclusive end of the encoded range. */
         @HotPath
         int endAcquire() {
             return end;
         }
     }
 
-    /** Returns the current codes. There are none without SIMD. */
+    /** Returns the current window, which is always empty without SIMD. */
     @HotPath
     Window windowAcquire() {
         return window;
     }
 
-    /** Somebody is going to search. Who does by inner products compares every row: these codes tell distances. */
+    /** Enables encoding, except for inner product search, because these codes estimate only distances. */
     public void searched() {
         isSearched = !rows.areInverted();
     }
 
-    /** Returns the row behind the last one that a search need not compare, given those that are linked. Any thread. */
+    /**
+     * Returns the exclusive end of the rows that are indexed or encoded. Later rows must be scored exactly.
+     * Thread-safe.
+     */
     public int coveredEnd(int linked) {
         return Math.max(linked, windowAcquire().endAcquire());
     }
 
-    /** A search reads the codes. */
+    /** Records that a search used the codes. */
     @HotPath
     void scanned() {
         if (!wasScanned) {
@@ -156,26 +163,26 @@ public final class TailCodes {
         }
     }
 
-    /** Returns whether a search has read the codes since this was asked last. The builder's thread. */
+    /** Returns whether a search has used the codes since the last call. Builder thread only. */
     public boolean takeScanned() {
         boolean was = wasScanned;
         wasScanned = false;
         return was;
     }
 
-    /** 16-byte groups of a code. */
+    /** Returns the number of {@link FastScan} groups per code. */
     int groups() {
         return FastScan.groups(vector.length);
     }
 
     /**
-     * Codes rows that arrived, if many wait and anybody searches.
+     * Encodes new rows if the backlog is large and searches are expected.
      *
-     * @param linked rows below it are found through the graph
-     * @param limit most rows to code
+     * @param linked number of rows covered by the graph
+     * @param limit maximum number of rows to encode
      */
     public void work(int linked, int limit) {
-        // The first rows that are linked fix the space of the codes.
+        // The quantization transform does not exist until the first row is indexed.
         if (!isSearched || !Kernels.usesVectors() || linked == 0) {
             return;
         }
@@ -188,7 +195,7 @@ public final class TailCodes {
             return;
         }
         if (centres == null || end / GROWN >= centres.rowCount()) {
-            // Without any, searches compare all rows meanwhile.
+            // Train the first centroids at full speed, because searches score every row until then.
             improveCentres(end, centres == null ? limit : ROWS_A_STEP);
         }
         if (centres == null) {
@@ -220,7 +227,10 @@ public final class TailCodes {
         }
     }
 
-    /** Returns a window with up to {@code limit} more rows: the same one, as a rule, and a new one if all that it had is linked. */
+    /**
+     * Encodes up to {@code limit} more rows and returns the resulting window, usually the same instance. Starts a new
+     * window if all of the old one is indexed.
+     */
     private Window extended(Window before, int linked, int end, int limit) {
         Window now = before.end <= linked ? new Window(NONE.clusters, centres, true, linked, linked) : before;
         if (linked - now.from >= ROWS_TO_DROP) {
@@ -258,7 +268,7 @@ public final class TailCodes {
         return new Window(left, now.centres, now.hasLevels, linked, now.end);
     }
 
-    /** Codes a row, into a window that has a place for it: the same one, as a rule. */
+    /** Encodes a row. Returns the same window, or a copy if a chunk had to be added. */
     private Window withRow(Window now, int row) {
         enter(row, vector);
         if (now.hasLevels) {
@@ -282,7 +292,10 @@ public final class TailCodes {
         return now;
     }
 
-    /** Puts the signs of {@link #vector} into its block, where searches may be reading others', and its lengths into the chunk. */
+    /**
+     * Writes the binary code and correction terms of {@link #vector}. Searches may be reading other rows of the same
+     * block.
+     */
     @HotPath
     private void code(Chunk chunk, int place, Centres around, int cluster) {
         float ofCentre = 0;

@@ -12,36 +12,43 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds among the coded rows those that may be nearer than a distance. Three sieves, each finer and dearer than the one before: the
- * clusters whose centres are nearest, one bit a component of their rows, and four bits of those that are left.
+ * Finds the unindexed rows that may be within a given distance of a query. It prunes in three stages of increasing
+ * precision and cost: nearest clusters, binary codes, and 4-bit codes.
  *
- * <p>The beam says which share of the rows is looked at, not how many clusters: these differ tenfold in size, and searches would in
- * time. What is lost is about what a search of the graph with that beam loses. Owned by one thread, pinned while it searches; allocates
- * nothing.
+ * <p>{@code ef} determines the fraction of rows scanned instead of the number of clusters, because cluster sizes vary
+ * tenfold and latency would vary with them. Recall is similar to that of a graph search with the same {@code ef}.
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin. Does not allocate while searching.
  */
 public final class TailScan implements AutoCloseable {
-    /** The beam from which on all rows are looked at; a narrower one looks at its share. */
+    /** The {@code ef} at which all rows are scanned. Smaller values scan a proportional fraction. */
     private static final int BEAM_OF_ALL = 1 << 10;
 
-    /** A tail so short is looked at as a whole whatever the beam; of one that is four times as long, half at least. */
+    /**
+     * Backlogs up to this size are always scanned fully. Beyond it, the minimum fraction falls with the square root
+     * of the size.
+     */
     private static final int SHORT_ROWS = 1 << 9;
 
-    /** Standard errors of its estimate by which a row must be farther than the distance to be passed over, where all are looked at. */
+    /** In a full scan, a row is pruned if its estimate exceeds the threshold by this many standard errors. */
     private static final float MOST_ERRORS = 2.5f;
 
-    /** Standard errors less for each halving of the share that is looked at: no sieve need be much finer than the one before. */
+    /**
+     * Reduction of the margin for each halving of the scanned fraction, since this stage need not be much more
+     * accurate than cluster selection.
+     */
     private static final float ERRORS_A_HALVING = 0.25f;
 
-    /** Variance of a product with signs, for a vector of length 1: what their direction lacks of the row's (RaBitQ, section 3.2). */
+    /** Variance of the binary dot product estimate for a unit vector (RaBitQ, section 3.2). */
     private static final float SIGN_VARIANCE = (float) (1 - 2 / Math.PI);
 
-    /** Variance of what is lost by rounding to a whole number. */
+    /** Variance of the error from rounding to an integer. */
     private static final float ROUNDING_VARIANCE = 1f / 12;
 
-    /** Of the query's squared length: more than floats lose of its distance from a centre. */
+    /** Allowance for floating-point cancellation in a centroid distance, relative to the query's squared norm. */
     private static final float CANCELLED = 1e-5f;
 
-    /** Rows that are gathered for the last sieve, so that their codes are fetched side by side. */
+    /** Number of candidates collected before the 4-bit stage, so that their cache misses overlap. */
     private static final int BATCH_ROWS = 24;
 
     private final TailCodes codes;
@@ -53,7 +60,7 @@ public final class TailScan implements AutoCloseable {
     private final int[] places = new int[TailCodes.Chunk.ROWS];
     private final int[] picked = new int[BATCH_ROWS + TailCodes.Chunk.ROWS];
     private final CentreOrder order = new CentreOrder();
-    /** Made when there are codes to scan, which there are not before loops may use it. */
+    /** Created lazily, when there are first codes to scan. */
     private @Nullable FastScan kernel;
 
     private TailCodes.Window window;
@@ -68,10 +75,14 @@ public final class TailScan implements AutoCloseable {
 
     private TailCodes.Chunk[] chunks = {};
     private int chunk;
-    /** Squared, of the query from the centre of those chunks. */
+    /** Squared distance from the query to the current cluster's centroid. */
     private float centreDistance;
 
-    /** @param graph the search that this is a part of, which has the query */
+    /**
+     * Creates a scanner.
+     *
+     * @param graph supplies the prepared query and scores the 4-bit codes
+     */
     public TailScan(TailCodes codes, GraphSearcher graph) {
         this.codes = codes;
         this.graph = graph;
@@ -81,10 +92,10 @@ public final class TailScan implements AutoCloseable {
     }
 
     /**
-     * Fixes which rows it covers, {@link #from} to {@link #end}. Before the search takes its snapshot, because rows that were dead when
-     * their turn came have no codes.
+     * Captures the range of rows to scan, from {@link #from} up to {@link #end}. Call before the search takes its
+     * snapshot, because rows that were already deleted at encoding time have no codes.
      *
-     * @param linked rows below it are not asked for
+     * @param linked number of leading rows to exclude because the graph covers them
      */
     @HotPath
     public void begin(int linked) {
@@ -93,19 +104,19 @@ public final class TailScan implements AutoCloseable {
         from = Math.max(linked, window.from);
     }
 
-    /** The first row that it covers. */
+    /** Returns the first row of the range. */
     @HotPath
     public int from() {
         return from;
     }
 
-    /** The row behind the last one; not above {@link #from} if there is none. */
+    /** Returns the exclusive end of the range. The range is empty if this does not exceed {@link #from}. */
     @HotPath
     public int end() {
         return end;
     }
 
-    /** Takes over the query of the graph's search, and its beam. Only if it covers any row. */
+    /** Prepares a scan for the graph searcher's current query. The range must not be empty. */
     @HotPath
     public void prepare(int beam) {
         codes.scanned();
@@ -118,7 +129,7 @@ public final class TailScan implements AutoCloseable {
         }
         FastScan.writeTable(query, table, steps);
         squaredLength = squared;
-        // <q, s> is twice the sum over the components above zero, less the sum of all.
+        // <q, s> is twice the sum of q over the set bits, minus the sum of all of q.
         scale = 2 * steps[0];
         shift = 2 * steps[1] - total;
         double share = Math.max((double) beam / BEAM_OF_ALL, Math.sqrt((double) SHORT_ROWS / (end - from)));
@@ -129,7 +140,7 @@ public final class TailScan implements AutoCloseable {
         chunk = chunks.length;
     }
 
-    /** Whether there are rows that {@link #pick} has not looked at, and should. A cluster that is begun is ended. */
+    /** Returns whether {@link #pick} has more rows to scan. Once started, a cluster is scanned to its end. */
     @HotPath
     public boolean hasNext() {
         while (chunk == chunks.length) {
@@ -137,7 +148,7 @@ public final class TailScan implements AutoCloseable {
             if (cluster == CentreOrder.NONE) {
                 return false;
             }
-            // One of which most would be beyond the share is left out: the largest are what makes a search slow.
+            // Stop before a cluster that would mostly exceed the row budget; large clusters dominate tail latency.
             int fullChunks = window.clusters[cluster].length - 1;
             if (fullChunks * TailCodes.Chunk.ROWS / 2 > rowsLeft && rowsLeft < rowsWanted / 2) {
                 rowsLeft = 0;
@@ -151,10 +162,10 @@ public final class TailScan implements AutoCloseable {
     }
 
     /**
-     * Picks among the next rows those that are worth an exact comparison.
+     * Scans for the next batch of candidates to score exactly. Read them with {@link #picked(int)}.
      *
-     * @param threshold a squared distance; infinite to have all
-     * @return how many, as {@link #picked}; none does not mean that it is over
+     * @param threshold maximum squared distance, or infinity to disable pruning
+     * @return the number of candidates, which can be 0 even if more rows remain
      */
     @HotPath
     public int pick(float threshold) {
@@ -165,7 +176,7 @@ public final class TailScan implements AutoCloseable {
         return window.hasLevels ? graph.keepNear(picked, count, threshold) : count;
     }
 
-    /** Adds rows of a chunk to the {@code before} that are picked; returns how many there are then. */
+    /** Appends the rows of a chunk that pass the binary stage to the candidates, and returns the new count. */
     @HotPath
     private int pickBySigns(TailCodes.Chunk coded, float threshold, int before) {
         int count = coded.countAcquire();
@@ -187,8 +198,8 @@ public final class TailScan implements AutoCloseable {
         for (int i = 0; i < near && places[i] < count; i++) {
             int row = coded.rows[places[i]];
             picked[kept] = row;
-            // A chunk may have rows that are linked, and newer ones. Without a branch, which would be seldom taken and
-            // so not compiled.
+            // Skip rows outside [from, end). Branchless, because the JIT would compile a rarely taken branch as an
+            // uncommon trap.
             kept += ((from - 1 - row) & (row - end)) >>> (Integer.SIZE - 1);
         }
         return kept;
@@ -206,7 +217,7 @@ public final class TailScan implements AutoCloseable {
         return made;
     }
 
-    /** A row that the last {@link #pick} picked. */
+    /** Returns candidate {@code i} from the last call to {@link #pick}. */
     @HotPath
     public int picked(int i) {
         return picked[i];

@@ -1,9 +1,10 @@
 /**
- * Codes of the rows that are not linked yet, so that a search need not compare all of them while the builder is behind.
+ * Approximate search over rows that are not yet in the graph, which avoids a brute-force scan while indexing is
+ * behind.
  *
- * <p>{@link io.grape.vectors.unindexed.TailCodes} belongs to the thread that builds; a {@link io.grape.vectors.unindexed.TailScan} to a search.
- * Derived from the rows, in memory only, and gone when the rows are linked. Knows no lists of edges; the finer codes that it has
- * written ahead are the graph's own.
+ * <p>The builder thread maintains {@link TailCodes}, and each searcher owns a {@link TailScan}. The binary codes are
+ * held only in memory and are dropped once their rows are indexed. The 4-bit codes are written early to the graph's
+ * own files.
  */
 @NullMarked
 package io.grape.vectors.unindexed;

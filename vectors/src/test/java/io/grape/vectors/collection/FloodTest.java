@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** By a clock that ticks whenever it is read: a turn that links takes a tick, and another passes before the next. */
+/** Uses a clock that advances on every read, so an insertion takes one tick and another tick passes before the next. */
 class FloodTest {
     private static final int DIMENSION = 16;
     private static final int MAX_TAIL_ROWS = 20_000;

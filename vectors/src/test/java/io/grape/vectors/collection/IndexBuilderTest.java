@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexBuilderTest {
     private static final int DIMENSION = 16;
 
-    /** Too few for the second compiler, which would hide what is made. */
+    /** Too few to trigger C2, whose escape analysis would hide allocations. */
     private static final int TURNS = 200;
 
     @Test

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Rotation, codes and the scan of codes, against the formulas in float64. */
+/** Checks rotation, encoding and quantized scoring against float64 reference formulas. */
 class CodeScanProperty {
     private static final int NODES = 32;
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -82,7 +82,7 @@ class CodeScanProperty {
         double meanError = 0;
         for (int node = 0; node < NODES; node++) {
             double size = Math.sqrt(dot(query, query) * dot(vectors[node], vectors[node]));
-            // The query is rounded to 127 steps of its largest component.
+            // The tolerance allows for quantizing the query to 127 levels.
             assertThat(results[0][node]).isCloseTo(results[1][node], within(0.02 * size + 1e-3));
             double error = (results[0][node] - squaredDistance(query, vectors[node])) / size;
             meanError += error / NODES;
@@ -120,7 +120,7 @@ class CodeScanProperty {
             assertThat(scan.scan(numbers.clone(), NODES, Float.POSITIVE_INFINITY, estimates))
                     .isEqualTo(NODES);
             int[] kept = numbers.clone();
-            // What equals the query is far below any other distance, and their bounds.
+            // Only the vector equal to the query has a lower bound below this threshold.
             assertThat(scan.scan(kept, NODES, dimension / 4f, estimates)).isEqualTo(1);
             assertThat(kept[0]).isZero();
             SignScan signs = new SignScan(layout, arena);
@@ -139,7 +139,7 @@ class CodeScanProperty {
                 below += bounds[node] <= distances[node] ? 1 : 0;
                 assertThat((double) bounds[node]).isGreaterThan(distances[node] - 1.5 * dimension);
             }
-            // Of twenty bounds one is above; in 20,000 samples no fewer than 24 of 32 were below.
+            // Each bound holds with 95% probability; the margin keeps the test stable across seeds.
             assertThat(below).isGreaterThan(NODES * 5 / 8);
         } finally {
             Files.delete(directory.resolve("graph-0"));
@@ -154,7 +154,7 @@ class CodeScanProperty {
         assertThat(scan(8, new float[][] {new float[8]}, new float[8])[0][0]).isZero();
     }
 
-    /** Estimates by the scan, and by the stored levels and factors one component after another. */
+    /** Returns the scorer's estimates at index 0, and reference values decoded from the stored codes at index 1. */
     private static double[][] scan(int dimension, float[][] vectors, float[] query) throws IOException {
         NodeLayout layout = new NodeLayout(dimension, 64);
         Path directory = Files.createTempDirectory("codes");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lists of edges among points on a line, where of all nodes on one side only the nearest is diverse. */
+/** Tests neighbor list updates with collinear points, where only the nearest node in each direction is diverse. */
 class EdgeWriterTest {
     private static final int NODES = 64;
     private static final int DEGREE = NodeLayout.DEGREE;
@@ -73,7 +73,7 @@ class EdgeWriterTest {
         }
         List<Integer> before = list();
         assertThat(writer.addIfRoom(0, 10)).isFalse();
-        // Not diverse itself, but it has the list chosen anew.
+        // The edge is rejected as not diverse, but triggers pruning, which marks other edges evictable.
         assertThat(writer.add(0, 10, false)).isFalse();
         assertThat(list()).isEqualTo(before);
         ledToFromElsewhere();

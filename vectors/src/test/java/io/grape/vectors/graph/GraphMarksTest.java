@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Between two rows of an old store, or of its copy, there may be any number of operations that left nothing. */
+/** Tests indexing across large gaps in sequence numbers, which occur in long-lived or compacted stores. */
 class GraphMarksTest {
     private static final int ROWS = 400;
     private static final int OLD_ROWS = 300;
@@ -17,7 +17,7 @@ class GraphMarksTest {
     @TempDir
     Path directory;
 
-    /** Row i lies at i; the first one is ended in the middle of the gap. */
+    /** Collinear rows with one large sequence gap. Row 0 is deleted in the middle of the gap. */
     private static final class OldAndNew extends RowsOnALine {
         private long looks;
 
@@ -32,7 +32,7 @@ class GraphMarksTest {
 
         @Override
         public long endedAt(int row) {
-            assertThat(looks++).as("looks at rows").isLessThan(1_000_000);
+            assertThat(looks++).as("row lookups").isLessThan(1_000_000);
             return row == 0 ? GAP / 2 : NOW;
         }
 

@@ -5,7 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** Rows of one component: row i lies at i, was made by operation i, and lives. */
+/** One-dimensional test rows. Row i has the value i and sequence number i, and is never deleted. */
 class RowsOnALine implements RowVectors {
     private static final int STRIDE = 64;
 

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** What a process does before it has the Vector API gives the numbers that it gives with it. */
+/** Checks that the scalar fallbacks give bit-identical results to the SIMD loops. */
 class WithoutVectorsProperty {
     private static final int NODES = 32;
 
@@ -34,7 +34,7 @@ class WithoutVectorsProperty {
                 .isEqualTo(rotated);
     }
 
-    /** Codes of up to 112 components have no signs; longer ones have. */
+    /** Covers both code layouts: binary codes are present only above 112 dimensions. */
     @SeededTest(cases = 40)
     void estimatesAndBoundsAreTheSame(@Range(min = 1, max = 1200) int dimension, long seed)
             throws IOException {

@@ -11,7 +11,7 @@ import net.openhft.chronicle.map.ChronicleMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The step of the build that spares a node the compiling of Chronicle Map's classes. */
+/** Tests the build step that precompiles Chronicle Map's generated classes. */
 class IdMapClassesTest {
     @TempDir
     private Path directory;

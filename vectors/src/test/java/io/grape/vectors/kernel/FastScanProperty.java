@@ -8,7 +8,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Random;
 
-/** Kernels of whole numbers must give the numbers of the scalar reference, not nearly those. */
+/** Checks that the integer SIMD kernel matches the scalar reference exactly. */
 class FastScanProperty {
     private static final int BLOCKS = 3;
 
@@ -43,7 +43,7 @@ class FastScanProperty {
             assertThat(actual).isEqualTo(expected);
             for (int row = 0; row < truth.length; row++) {
                 double sum = scale[0] * (actual[row] & 0xFFFF) + scale[1];
-                // Each group's entry is rounded by half a step at most.
+                // Each group contributes a rounding error of at most half a step.
                 assertThat(Math.abs(sum - truth[row])).isLessThanOrEqualTo(scale[0] * groups / 2.0 + 1e-2);
             }
         }

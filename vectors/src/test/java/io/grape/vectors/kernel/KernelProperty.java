@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The SIMD kernel against the scalar reference and against float64. */
+/** Compares the SIMD and scalar kernels with float64 results. */
 class KernelProperty {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final int ROWS = 8;
@@ -84,7 +84,8 @@ class KernelProperty {
                     assertThat(dot ? simd.dot(query, rows, at, stride) : simd.squaredDistance(query, rows, at, stride))
                             .isEqualTo(actual[row]);
                     double[] exact = exact(query, rows, 64 + (long) row * stride, dimension, dot);
-                    // Error of a float32 sum of n terms: about n * 2^-24 * sum of magnitudes; plus one denormal a term.
+                    // The error of a float32 sum of n terms is about n * 2^-24 * (sum of magnitudes), plus one denormal
+                    // per term.
                     double bound = (dimension + 4) * 0x1p-23 * exact[1] + dimension * (double) Float.MIN_VALUE;
                     assertThat((double) actual[row]).isCloseTo(exact[0], within(bound));
                     assertThat((double) expected[row]).isCloseTo(exact[0], within(bound));

@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Vectors are summed up in pieces, and one check is used for vectors of any length. */
+/** Tests the chunked norm computation, reusing one validator for vectors of different dimensions. */
 class VectorCheckProperty {
     private final VectorCheck check = new VectorCheck();
 
-    /** Replicas store the reciprocal of it, so the order of the additions is part of the format. */
+    /** Replicas persist the inverse norm, so the summation order is part of the file format. */
     @SeededTest(cases = 300)
     void aNormIsFourSumsInIndexOrderToTheLastBit(
             @Range(min = 1, max = 1_100) int dimension,

@@ -14,7 +14,7 @@ class DiskBudgetTest {
     private static final Path LARGE = Path.of("large");
     private static final Path SMALL = Path.of("small");
 
-    /** The other file is asked for while the disk is asked about the first. */
+    /** The second reservation is made during the free space check of the first. */
     @Test
     void aFileThatTheDiskHasNoRoomForDoesNotTakeThatOfAnother() {
         DiskBudget[] budget = new DiskBudget[1];
@@ -31,7 +31,7 @@ class DiskBudgetTest {
         assertThat(budget[0].reservedBytes()).isEqualTo(100);
     }
 
-    /** As a graph asks again and again that has no room, while points arrive. */
+    /** Models a graph that keeps retrying an oversized reservation while points are written. */
     @Test
     void aFileThatIsBeyondTheBudgetIsNeverCounted() throws InterruptedException {
         DiskBudget budget = new DiskBudget(LIMIT, directory -> Long.MAX_VALUE);

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the disk does not give is damage of that file, with its place; what was not tried is none. */
+/** Checks that read errors are reported as corruption with an offset, and that other I/O failures are not. */
 class DiskReadsTest {
-    /** No page of a process begins at address 0: a read there ends as one of a bad block does, with EIO. */
+    /** Address 0 is never mapped, so reading this file at offset 0 fails with EIO, like a bad block. */
     private static final Path BAD_BLOCK = Path.of("/proc/self/mem");
 
     @TempDir
@@ -77,6 +77,6 @@ class DiskReadsTest {
         Path file = Files.write(directory.resolve("file"), new byte[10]);
         FileChannel closed = FileChannel.open(file, StandardOpenOption.READ);
         closed.close();
-        assertFails(Reason.IO_FAILED, "broken off", () -> DiskReads.fill(closed, file, 0, ByteBuffer.allocate(1)));
+        assertFails(Reason.IO_FAILED, "channel closed", () -> DiskReads.fill(closed, file, 0, ByteBuffer.allocate(1)));
     }
 }

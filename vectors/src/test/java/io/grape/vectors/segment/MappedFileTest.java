@@ -22,7 +22,7 @@ class MappedFileTest {
     private static void assertZeros(MappedFile file, long from, long to) {
         for (long at = from; at < to; at++) {
             if (file.memory().get(ValueLayout.JAVA_BYTE, at) != 0) {
-                throw new AssertionError("no zero at " + at);
+                throw new AssertionError("expected zero at offset " + at);
             }
         }
         assertThat(file.memory().get(ValueLayout.JAVA_BYTE, from - 1)).isEqualTo((byte) 1);

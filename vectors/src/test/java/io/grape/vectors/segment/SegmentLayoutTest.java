@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** The tables in the javadoc of {@link SegmentLayout} and {@link FileHeader}, in numbers. */
+/** Checks the offsets documented in {@link SegmentLayout} and {@link FileHeader}. */
 class SegmentLayoutTest {
     @Test
     void columnsFollowEachOtherWithoutGapsAndStartOnCacheLines() {

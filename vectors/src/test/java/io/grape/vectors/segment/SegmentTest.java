@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where zeros are written ahead of vectors, seen in a file that is full of ones. */
+/** Tests preallocation by filling a segment with ones and observing which ranges are zeroed. */
 class SegmentTest {
     private static final long HUGE = MappedFile.HUGE_PAGE_BYTES;
     private static final int STRIDE = 448;
@@ -91,7 +91,7 @@ class SegmentTest {
                 segment.prepareRow(row);
                 long last = segment.vectorOffset(row + 1) - 1;
                 assertThat(segment.memory().get(JAVA_BYTE, last))
-                        .as("row %d was prepared", row)
+                        .as("row %d is allocated", row)
                         .isZero();
                 segment.memory().set(JAVA_BYTE, last, (byte) 7);
                 segment.rowsRelease(row + 1);
@@ -139,7 +139,7 @@ class SegmentTest {
 
             assertThat(segment.vectorOffset(8_000)).isBetween(2 * HUGE, 3 * HUGE);
             assertThat(segment.memory().get(JAVA_BYTE, 3 * HUGE - 1)).isEqualTo((byte) 7);
-            assertThat(asked).as("the page after that").hasSize(1);
+            assertThat(asked).as("preallocation tasks for the following page").hasSize(1);
         }
     }
 
@@ -181,7 +181,7 @@ class SegmentTest {
             byte[] rows = new byte[100 * STRIDE];
             new Random(103).nextBytes(rows);
 
-            // A channel refuses a thread that is interrupted.
+            // With the interrupt flag set, any channel write would fail.
             Thread.currentThread().interrupt();
             try {
                 segment.writeVectors(

@@ -9,7 +9,7 @@ class CentresTest {
     private static final int ROWS = 1 << 12;
     private static final int DIMENSION = 16;
 
-    /** Rows around as many points as there are centres, one after the other. */
+    /** Generates rows by cycling through the points and adding Gaussian noise. */
     private static float[] sample(float[] points, float radius, Random random) {
         float[] rows = new float[ROWS * DIMENSION];
         for (int i = 0; i < rows.length; i++) {
@@ -47,7 +47,7 @@ class CentresTest {
             for (float component : vector) {
                 squared += component * component;
             }
-            // Half the squared distance, less half the squared length of the vector.
+            // The score is half the squared distance minus half the vector's squared norm.
             assertThat(2 * scores[nearest] + squared).isBetween(-0.01f, 1f);
         }
     }

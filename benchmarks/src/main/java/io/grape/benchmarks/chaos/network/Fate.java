@@ -1,18 +1,21 @@
 package io.grape.benchmarks.chaos.network;
 
-/** What becomes of datagrams as they reach a host. */
+/** A firewall rule for the datagrams that arrive at a host. */
 public enum Fate {
-    /** All are lost, and nobody is told. */
+    /** Silently drops all datagrams. */
     LOST("drop"),
-    /** One in twenty is lost. */
+    /** Drops 5% of datagrams at random. */
     FEW_LOST("numgen random mod 100 < 5 drop"),
-    /** One in four is lost. */
+    /** Drops 25% of datagrams at random. */
     MANY_LOST("numgen random mod 100 < 25 drop"),
-    /** Only short ones pass, as through a tunnel whose MTU nobody knows of (RFC 2923, section 2.1): a stream seems alive, and stands still. */
+    /**
+     * Drops datagrams over 600 bytes, like a path MTU black hole (RFC 2923, section 2.1). Streams stay connected but
+     * make no progress.
+     */
     LONG_ONES_LOST("meta length > 600 drop"),
-    /** The sender is told that nobody listens, as if the process had ended. */
+    /** Responds with ICMP port-unreachable, as if the process had exited. */
     PORT_CLOSED("reject with icmp type port-unreachable"),
-    /** The sender is told that a firewall forbids them, which makes its next call on that socket fail. */
+    /** Responds with ICMP host-prohibited, which fails the sender's next call on that socket. */
     PROHIBITED("reject with icmp type host-prohibited");
 
     private final String rule;
@@ -21,7 +24,7 @@ public enum Fate {
         this.rule = rule;
     }
 
-    /** Returns it in the language of nft(8). */
+    /** Returns the rule in nft(8) syntax. */
     String rule() {
         return rule;
     }

@@ -14,27 +14,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A network namespace for each node, with an address of its own and a link of 1,500 bytes to a bridge. The clients are where the bridge is, in the
- * namespace of this process. Its faults lie below Aeron, so they reach all streams, their flow control and their time-outs.
+ * A virtual network with one Linux namespace per node. Each node has its own address and a link with a 1,500-byte MTU
+ * to a bridge. The bridge and the clients are in this process's namespace. Faults are injected below Aeron, so they
+ * exercise flow control and timeouts on all streams.
  *
- * <p>This process must have been started by {@code bin/own-network}: the network of the machine is never touched, and nothing outlives the
- * processes. One at a time; one thread.
+ * <p>The process must be started through {@code bin/own-network}, so the machine's network is never modified and
+ * nothing remains after exit. Only one instance may be open at a time. Not thread-safe.
  */
 public final class Network implements Hosts, Closeable {
-    /** In place of a node: the host of this process. */
+    /** Host id of this process, which runs the clients. Other hosts are identified by node id. */
     public static final int CLIENTS = 0;
 
-    /** Set aside for benchmarks by RFC 2544, appendix C.2.2. */
+    /** Reserved for benchmarks by RFC 2544, appendix C.2.2. */
     private static final String SUBNET = "198.18.0.";
 
     private static final int CLIENTS_IN_SUBNET = 254;
     private static final String FILTER =
             "nft add table ip chaos ; add chain ip chaos in { type filter hook input priority 0 ; }";
 
-    /** How the names of namespaces begin, and those of their ports at the bridge. */
+    /** Prefix for the names of namespaces and their bridge ports. */
     private static final String NODE = "node";
 
-    /** Field of an interface's line in {@code proc_net(5)}. */
+    /** Column index in {@code /proc/net/dev}; see {@code proc_net(5)}. */
     private static final int TRANSMITTED_BYTES = 9;
 
     private final Deque<Command> healing = new ArrayDeque<>();
@@ -44,7 +45,7 @@ public final class Network implements Hosts, Closeable {
 
     private Network() {}
 
-    /** Returns whether this process has a network namespace to itself. */
+    /** Returns whether this process runs in a namespace created by {@code bin/own-network}. */
     public static boolean isOurs() throws IOException {
         String named = System.getenv("GRAPE_OWN_NETWORK");
         return named != null
@@ -53,16 +54,16 @@ public final class Network implements Hosts, Closeable {
     }
 
     /**
-     * Makes the bridge.
+     * Creates a network with a bridge and no nodes.
      *
-     * @throws IOException if the network is the machine's, or with what the system said
+     * @throws IOException if this process has no private network namespace, or a command fails
      */
     public static Network create() throws IOException {
         if (!isOurs()) {
-            throw new IOException("this is the network of the machine; start the process by bin/own-network");
+            throw new IOException("not in a private network namespace; start the process with bin/own-network");
         }
         Network network = new Network();
-        // Without an address of its own a bridge takes that of a port, and changes it when nodes come.
+        // Without a fixed MAC address, a bridge uses that of a port and may change it when nodes are added.
         network.make("ip link add switch address 02:00:00:00:00:01 type bridge", "ip link delete switch");
         network.run(CLIENTS, "ip address add " + network.address(CLIENTS) + "/24 dev switch");
         network.run(CLIENTS, "ip link set switch up");
@@ -70,7 +71,7 @@ public final class Network implements Hosts, Closeable {
         return network;
     }
 
-    /** Makes the host of a node. */
+    /** Creates a namespace for a node and connects it to the bridge. */
     public void add(int node) throws IOException {
         String name = name(node);
         make("ip netns add " + name, "ip netns delete " + name);
@@ -91,7 +92,10 @@ public final class Network implements Hosts, Closeable {
         return SUBNET + (host == CLIENTS ? CLIENTS_IN_SUBNET : host);
     }
 
-    /** Not by {@code ip netns exec}, whose process would hold on to a copy of every mount, the disks of the other nodes among them. */
+    /**
+     * Uses {@code nsenter}, because {@code ip netns exec} would keep a copy of every mount, including the other
+     * nodes' disks.
+     */
     @Override
     public List<String> command(int host, List<String> program) {
         return host == CLIENTS
@@ -100,7 +104,7 @@ public final class Network implements Hosts, Closeable {
                         .toList();
     }
 
-    /** Decides what becomes of datagrams from some hosts to others, until {@link #heal}. */
+    /** Applies a rule to datagrams between the given hosts until {@link #heal}. */
     public void filter(Collection<Integer> from, Collection<Integer> to, Fate fate) throws IOException {
         String senders = from.stream().map(this::address).collect(Collectors.joining(","));
         for (int host : to) {
@@ -111,26 +115,29 @@ public final class Network implements Hosts, Closeable {
         }
     }
 
-    /** Takes the interface of a node down, until {@link #heal}: each of its calls to send fails. */
+    /** Disables a node's interface until {@link #heal}, so all of its send calls fail. */
     public void takeDown(int node) throws IOException {
         hurt(node, "ip link set eth0 down", "ip link set eth0 up");
     }
 
-    /** Leaves some hosts without a route to a node, until {@link #heal}: their calls to send fail, but only those for that node. */
+    /** Removes the route from the given hosts to a node until {@link #heal}, so their sends to that node fail. */
     public void withdrawRoute(Collection<Integer> from, int node) throws IOException {
         for (int host : from) {
             hurt(host, "ip route add unreachable " + address(node), "ip route delete unreachable " + address(node));
         }
     }
 
-    /** Narrows the link of a node both ways, until {@link #heal}: datagrams wait for up to 0.2 s, and what would wait longer is lost. */
+    /**
+     * Limits a node's bandwidth in both directions until {@link #heal}. Datagrams that would be queued for more than
+     * 200 ms are dropped.
+     */
     public void narrow(int node, int megabits) throws IOException {
         String bucket = " root tbf rate " + megabits + "mbit burst 16kb latency 200ms";
         hurt(node, "tc qdisc add dev eth0" + bucket, "tc qdisc delete dev eth0 root");
         hurt(CLIENTS, "tc qdisc add dev " + name(node) + bucket, "tc qdisc delete dev " + name(node) + " root");
     }
 
-    /** Returns the bytes that the links have carried to all nodes so far. */
+    /** Returns the total number of bytes sent to all nodes. */
     public long carriedBytes() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/net/dev")).stream()
                 .map(line -> line.strip().split("[:\\s]+"))
@@ -139,7 +146,7 @@ public final class Network implements Hosts, Closeable {
                 .sum();
     }
 
-    /** Ends every fault. */
+    /** Removes all injected faults. */
     public void heal() throws IOException {
         runAll(healing);
     }

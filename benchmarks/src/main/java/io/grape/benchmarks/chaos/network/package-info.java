@@ -1,4 +1,4 @@
-/** A network of the kernel's own between the nodes of a chaos run, and what can go wrong with its datagrams. */
+/** A virtual network of Linux namespaces for chaos tests, with packet-level fault injection. */
 @NullMarked
 package io.grape.benchmarks.chaos.network;
 

@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * A build with one known defect: the body of a method that keeps a promise is replaced before its class is loaded, in the process of a
- * chaos node only. There is no switch for it in what is shipped.
+ * A deliberate defect that the chaos test must detect. Each mutant replaces safety-critical method bodies in a chaos
+ * node's process before their classes are loaded, so production code needs no test switches.
  */
 public enum BrokenBuild {
-    /** Followers and leader count what is not on disk. Seen by cutting the power. */
+    /** Leaders and followers acknowledge entries before syncing them. Detected by power cuts. */
     NO_FORCE_BEFORE_ACK(
             new Change(
                     "io.grape.raft.core.Role",
@@ -32,13 +32,13 @@ public enum BrokenBuild {
                                     "sendNow",
                                     MethodTypeDesc.of(ClassDesc.of("io.grape.raft.core.MessageList")))
                             .areturn())),
-    /** Entries of older terms are committed by counting. */
+    /** The leader commits entries from earlier terms by counting replicas. */
     OLDER_TERM_COMMITTED(new Change(
             "io.grape.raft.core.Role",
             "io.grape.raft.core.RaftRules",
             "mayCommitByCounting",
             code -> code.iconst_1().ireturn())),
-    /** A leader answers linearizable reads without asking whether it still leads. */
+    /** The leader serves linearizable reads without confirming its leadership. */
     LEASE_WITHOUT_CHECK(new Change(
             "io.grape.raft.core.read.package-info",
             "io.grape.raft.core.read.ReadQueue",
@@ -47,19 +47,19 @@ public enum BrokenBuild {
                     .getfield(ClassDesc.of("io.grape.raft.core.read.ReadQueue"), "count", ConstantDescs.CD_int)
                     .ifThenElse(
                             yes -> yes.iconst_1().ireturn(), no -> no.iconst_0().ireturn()))),
-    /** A shard that is about to be handed over goes on taking writes. */
+    /** A shard keeps accepting writes after it is sealed for migration. */
     HANDOFF_WITHOUT_SEAL(new Change(
             "io.grape.store.group.package-info",
             "io.grape.store.group.OwnedShards",
             "judge",
             BrokenBuild::judgeOnlyOwnership)),
-    /** A repeated write is applied again. */
+    /** A retried write is applied twice. */
     DEDUPE_OFF(new Change(
             "io.grape.store.state.Replies",
             "io.grape.store.state.ClientWindow",
             "holds",
             code -> code.iconst_0().ireturn())),
-    /** A checkpoint names rows that were not forced. Seen by cutting the power of a file system. */
+    /** A checkpoint refers to unsynced rows. Detected by power cuts on a dedicated file system. */
     CHECKPOINT_NOT_FORCED(
             new Change(
                     "io.grape.vectors.segment.package-info",
@@ -72,13 +72,13 @@ public enum BrokenBuild {
                     "forceStore",
                     CodeBuilder::return_));
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of, of records
+    @SuppressWarnings("ImmutableEnumChecker") // immutable list of records
     private final List<Change> changes;
 
     /**
-     * A method with another body.
+     * A method replacement and the class used to access its package.
      *
-     * @param neighbour a class of the same package that does not load the changed one
+     * @param neighbour a class in the same package that does not load the target class
      */
     private record Change(String neighbour, ChangedMethod method) {
         Change(String neighbour, String className, String method, Consumer<CodeBuilder> body) {
@@ -121,26 +121,25 @@ public enum BrokenBuild {
                         yes -> yes.getstatic(errors, "OK", errors).areturn());
     }
 
-    /** Returns the name on the command line. */
+    /** Returns the name used with {@code --defect}. */
     public String commandName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the one of a name. */
+    /** Returns the mutant with the given command-line name. */
     public static BrokenBuild of(String name) {
         for (BrokenBuild build : values()) {
             if (build.commandName().equals(name)) {
                 return build;
             }
         }
-        throw new IllegalArgumentException("no defect '" + name + "'; there are "
-                + List.of(values()).stream().map(BrokenBuild::commandName).toList());
+        throw new IllegalArgumentException("unknown defect '" + name + "'; expected one of " + List.of(values()).stream().map(BrokenBuild::commandName).toList());
     }
 
     /**
-     * Breaks this process. Before any of the changed classes is loaded.
+     * Applies this mutant to the current process. Must be called before any target class is loaded.
      *
-     * @throws IOException if a class or a method of the name is not there, so that nothing would be broken
+     * @throws IOException if a target class or method does not exist
      */
     void apply() throws IOException {
         for (String className :
@@ -154,7 +153,7 @@ public enum BrokenBuild {
         }
     }
 
-    /** Checks that every change finds its method, without changing this process. */
+    /** Verifies that every target method exists, without applying the mutant. Returns the number of mutations. */
     int checkedChanges() throws IOException {
         int count = 0;
         for (Change change : changes) {

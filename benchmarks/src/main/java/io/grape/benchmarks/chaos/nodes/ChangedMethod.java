@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A method with another body, to break a build on purpose before its class is loaded.
+ * A replacement for a method body, used to inject a bug before the class is loaded.
  *
- * @param className class to change
- * @param method    its only method of this name
- * @param body      what it does instead
+ * @param className binary name of the target class
+ * @param method name of the target method, which must not be overloaded
+ * @param body generates the replacement bytecode
  */
 public record ChangedMethod(String className, String method, Consumer<CodeBuilder> body) {
     private boolean isOf(MethodModel model) {
@@ -24,38 +24,38 @@ public record ChangedMethod(String className, String method, Consumer<CodeBuilde
     }
 
     /**
-     * Gives this process a class with other methods, before it is loaded.
+     * Defines the transformed class in this process.
      *
-     * @param neighbour a class of the same package that does not load the changed one
-     * @throws IOException as {@link #classWith}, or if it is too late
+     * @param neighbour a class in the same package that does not load the target class
+     * @throws IOException if {@link #classWith} fails or the class is already loaded
      */
     public static void define(String neighbour, List<ChangedMethod> changes) throws IOException {
         try {
             MethodHandles.privateLookupIn(Class.forName(neighbour), MethodHandles.lookup())
                     .defineClass(classWith(changes));
         } catch (ReflectiveOperationException | LinkageError failed) {
-            throw new IOException(changes.getFirst().className() + " cannot be changed: " + failed, failed);
+            throw new IOException("cannot define transformed class " + changes.getFirst().className() + ": " + failed, failed);
         }
     }
 
     /**
-     * Returns the bytes of a class with other methods.
+     * Returns the class file with the given method bodies replaced.
      *
-     * @param changes of that class
-     * @throws IOException if the class or a method is not there, so that nothing would be broken
+     * @param changes replacements that all target the same class
+     * @throws IOException if the class is missing, or a method is missing or overloaded
      */
     public static byte[] classWith(List<ChangedMethod> changes) throws IOException {
         String className = changes.getFirst().className();
         String resource = className.replace('.', '/') + ".class";
         try (InputStream in = ChangedMethod.class.getClassLoader().getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IOException("there is no class " + className);
+                throw new IOException("class not found: " + className);
             }
             ClassModel model = ClassFile.of().parse(in.readAllBytes());
             ClassTransform transform = ClassTransform.ACCEPT_ALL;
             for (ChangedMethod change : changes) {
                 if (model.methods().stream().filter(change::isOf).count() != 1) {
-                    throw new IOException(className + " has no single method " + change.method());
+                    throw new IOException(className + " must have exactly one method named " + change.method());
                 }
                 transform = transform.andThen((builder, element) -> {
                     if (element instanceof MethodModel method && change.isOf(method)) {

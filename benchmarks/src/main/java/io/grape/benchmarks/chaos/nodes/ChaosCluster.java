@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
-/** Node processes that can be hurt. One thread. */
+/** A local cluster of node processes that supports fault injection. Not thread-safe. */
 public final class ChaosCluster implements AutoCloseable {
-    /** Of many short lives on a busy machine: a small heap, and no more compiling than pays. */
+    /** JVM options for frequently restarted processes: a small heap and C1 compilation only. */
     public static final List<String> SHORT_LIVED =
             List.of("-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
@@ -44,14 +44,14 @@ public final class ChaosCluster implements AutoCloseable {
     private final Set<Integer> paused = new HashSet<>();
 
     /**
-     * What the nodes are like.
+     * Configuration of the nodes.
      *
-     * @param jvmOptions    of each process
-     * @param groups        that hold points; 0 is one for each node
-     * @param configuration sections of YAML that are added to that of each, by its id
-     * @param disks         under their data
-     * @param hasNetwork    whether each has a host in a {@link Network}; else they are on loopback
-     * @param defect        that they have, or null
+     * @param jvmOptions JVM options for each process
+     * @param groups number of data groups, or 0 for one per node
+     * @param configuration maps a node id to YAML sections to append to its configuration
+     * @param disks how node storage is provided
+     * @param hasNetwork whether to use a {@link Network} instead of loopback
+     * @param defect mutant to apply, or null
      */
     public record Build(
             List<String> jvmOptions,
@@ -60,12 +60,12 @@ public final class ChaosCluster implements AutoCloseable {
             Disks disks,
             boolean hasNetwork,
             @Nullable BrokenBuild defect) {
-        /** Returns nodes as they are shipped, but for the limits that many groups need. */
+        /** Returns the production defaults, with limits adjusted for the number of groups. */
         public static Build shipped(List<String> jvmOptions, int groups) {
             return new Build(jvmOptions, groups, _ -> NodeYaml.limitsFor(groups), Disks.SHARED, false, null);
         }
 
-        /** A defect changes a class before it is loaded, and the launcher's cache has them loaded from the start. */
+        /** Mutants bypass the launcher, whose AOT cache would load classes before they could be transformed. */
         private List<String> program() {
             if (defect == null) {
                 return NodeProgram.of(ChaosNode.class, jvmOptions);
@@ -85,9 +85,9 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the nodes on an empty directory.
+     * Starts a cluster in an empty directory.
      *
-     * @throws IOException if they cannot be started
+     * @throws IOException if a node cannot be started
      */
     public static ChaosCluster start(Path directory, int nodes, Build build) throws IOException {
         Network network = build.hasNetwork() ? Network.create() : null;
@@ -128,9 +128,9 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     /**
-     * Prepares one node more, which may join; it is numbered after all that there ever were.
+     * Prepares an additional node without starting it, and returns its id. Ids are never reused.
      *
-     * @throws IOException if its directory cannot be written
+     * @throws IOException if the node's directory cannot be written
      */
     public int addGuest() throws IOException {
         int node = cluster.addJoining();
@@ -138,37 +138,37 @@ public final class ChaosCluster implements AutoCloseable {
         return node;
     }
 
-    /** Returns the processes. */
+    /** Returns the node processes. */
     public LocalCluster processes() {
         return cluster;
     }
 
-    /** Returns the number of nodes that formed the cluster, which are the first ones; guests come and go. */
+    /** Returns the number of initial members, which have the lowest ids. Excludes nodes added later. */
     public int size() {
         return founders;
     }
 
-    /** Returns whether the nodes have hosts of their own. */
+    /** Returns whether each node has its own network namespace. */
     public boolean hasNetwork() {
         return network != null;
     }
 
-    /** Returns what lies between the nodes, if they {@link #hasNetwork have that}. */
+    /** Returns the virtual network. Requires {@link #hasNetwork}. */
     public Network network() {
-        return Objects.requireNonNull(network, "the nodes are on loopback");
+        return Objects.requireNonNull(network, "no virtual network: the cluster runs on loopback");
     }
 
-    /** Returns what goes wrong in a node. */
+    /** Returns the fault controls of a node. */
     public NodeFaults faults(int node) {
         return faults.get(node - 1);
     }
 
     /**
-     * Kills a node and takes away what it had not forced.
+     * Simulates a power cut by killing a node and discarding its unsynced writes.
      *
-     * @param keepsSome whether each sector is lost or kept by chance, else all are lost
-     * @return sectors of the journal lost
-     * @throws IOException if the files cannot be written
+     * @param keepsSome whether to lose a random subset of the unsynced sectors instead of all of them
+     * @return the number of journal sectors lost
+     * @throws IOException if the node's files cannot be written
      */
     public int cutPower(int node, boolean keepsSome, RandomGenerator random) throws IOException {
         cluster.kill(node);
@@ -177,12 +177,12 @@ public final class ChaosCluster implements AutoCloseable {
         return lost;
     }
 
-    /** Leaves no room on the disk of a node. */
+    /** Exhausts the free space on a node's disk. */
     public void fillDisk(int node) throws IOException {
         disk(node).fill();
     }
 
-    /** Waits for a moment in which a node has written what it has not forced, so that a power cut can take something. */
+    /** Waits until a node has unsynced writes for a power cut to lose, or until the timeout expires. */
     public void awaitUnforced(int node, Duration timeout) throws IOException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!UnforcedWrites.hasAny(home(node).resolve(ChaosNode.UNFORCED)) && System.nanoTime() < deadlineNs) {
@@ -190,7 +190,7 @@ public final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** Kills a node and starts it on an empty disk; {@link #heal} puts the old one back. */
+    /** Kills a node and restarts it on an empty disk. {@link #heal} restores the original disk. */
     public void swapDisk(int node) throws IOException {
         cluster.kill(node);
         disk(node).takeOut();
@@ -206,20 +206,20 @@ public final class ChaosCluster implements AutoCloseable {
         disk(node).heal();
     }
 
-    /** Starts a node that does not run. */
+    /** Starts a node unless it is already running. */
     public void start(int node) throws IOException {
         if (!cluster.isRunning(node)) {
             cluster.start(node);
         }
     }
 
-    /** Stops a node's process where it is, until {@link #resume}. */
+    /** Suspends a node with SIGSTOP until {@link #resume}. */
     public void pause(int node) throws IOException {
         signal(node, "STOP");
         paused.add(node);
     }
 
-    /** Lets a paused process go on. */
+    /** Resumes a paused node. */
     public void resume(int node) throws IOException {
         if (paused.remove(node)) {
             signal(node, "CONT");
@@ -230,14 +230,14 @@ public final class ChaosCluster implements AutoCloseable {
         try {
             Program.run("kill", "-" + name, Long.toString(cluster.pid(node)));
         } catch (IOException refused) {
-            // A node may have ended by itself, which its log is asked for.
+            // The node may have exited already. The log check reports unexpected exits.
             if (cluster.isRunning(node)) {
                 throw refused;
             }
         }
     }
 
-    /** Cuts a node off from its peers, in one direction or both. */
+    /** Blocks messages between a node and all its peers, in one or both directions. */
     public void cutFrom(int node, boolean outgoing, boolean incoming) {
         for (int peer : cluster.nodeIds()) {
             if (peer != node) {
@@ -251,12 +251,12 @@ public final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** Nothing gets from one node to another, in one direction. */
+    /** Blocks or unblocks messages from one node to another. */
     public void cut(int from, int to, boolean isCut) {
         faults(from).cut(to, isCut);
     }
 
-    /** Ends every fault and starts every node. */
+    /** Removes all faults and restarts any stopped nodes. */
     public void heal() throws IOException {
         for (int node : Set.copyOf(paused)) {
             resume(node);
@@ -271,7 +271,7 @@ public final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** Ends the processes, also paused ones. */
+    /** Stops all nodes, including paused ones, and releases their disks and network. */
     @Override
     public void close() {
         for (int node : Set.copyOf(paused)) {

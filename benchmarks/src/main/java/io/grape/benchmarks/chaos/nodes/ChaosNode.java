@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A node process whose links and disk are at the conductor's mercy. Takes the arguments and the environment of {@code grape serve}; the system property
- * {@code grape.chaos.defect} names a {@link BrokenBuild}.
+ * Main class of a node process with injectable network, disk and clock faults. Accepts the arguments and environment
+ * of {@code grape serve}. The system property {@code grape.chaos.defect} selects a {@link BrokenBuild}.
  */
 final class ChaosNode {
     static final String DEFECT = "grape.chaos.defect";
@@ -26,7 +26,7 @@ final class ChaosNode {
             BrokenBuild.of(defect).apply();
         }
         Path file = Path.of(valueOf("--config", arguments)).toAbsolutePath();
-        stopWith(Long.parseLong(valueOf("--stop-with", arguments)));
+        stopWith(Long.parseLong(valueOf("--parent-pid", arguments)));
         NodeConfig config = NodeConfigFile.load(file, System.getenv());
         Path directory = file.resolveSibling("");
         NodeFaults faults = NodeFaults.open(directory);
@@ -36,10 +36,10 @@ final class ChaosNode {
                 new FaultyClock(faults, System::nanoTime));
         try (GrapeNode node = GrapeNode.launch(config, Formation.ALL_MEMBERS, seams)) {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
-            System.out.println("serves as node " + config.nodeId());
+            System.out.println("Node started: node=" + config.nodeId());
             node.awaitShutdown();
         } catch (GrapeException failed) {
-            System.out.println("node ends code=" + failed.code() + " text=" + failed.getMessage());
+            System.out.println("Node exited: code=" + failed.code() + " text=" + failed.getMessage());
             System.exit(FAILED);
         }
     }
@@ -50,7 +50,7 @@ final class ChaosNode {
                 return arguments[i + 1];
             }
         }
-        throw new IllegalArgumentException(option + " is missing");
+        throw new IllegalArgumentException("missing required option " + option);
     }
 
     private static void stopWith(long pid) {

@@ -3,20 +3,20 @@ package io.grape.benchmarks.chaos.nodes;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** What lies under the data directory of one node. One thread. */
+/** The storage behind one node's data directory, with injectable faults. Not thread-safe. */
 sealed interface Disk extends Closeable permits SharedDisk, SmallFileSystem {
-    /** Leaves no room, until {@link #heal}. */
+    /** Exhausts the free space until {@link #heal}. */
     void fill() throws IOException;
 
-    /** Loses what was not forced, as far as this kind of disk can. The node's process is gone. */
+    /** Discards unsynced data, if the implementation supports it. The node must be stopped. */
     void cutPower() throws IOException;
 
-    /** Leaves an empty directory in its place, until {@link #heal}. The node's process is gone. */
+    /** Replaces the disk with an empty directory until {@link #heal}. The node must be stopped. */
     void takeOut() throws IOException;
 
-    /** Returns whether it was taken out. */
+    /** Returns whether the disk is currently ejected. */
     boolean isOut();
 
-    /** It is in its place again, and has room. If it was out, the node's process is gone. */
+    /** Restores the disk and its free space. If the disk is ejected, the node must be stopped. */
     void heal() throws IOException;
 }

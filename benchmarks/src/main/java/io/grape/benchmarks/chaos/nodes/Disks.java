@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Where nodes keep their data, which decides what a full disk and a power cut reach. */
+/** How node storage is provided. This determines which files are affected by full disks and power cuts. */
 public enum Disks {
-    /** Each on a small file system of its own, which root may mount on Linux. */
-    OWN("an ext4 for each node; full disks and power cuts hit all files"),
-    /** In directories of the machine. */
-    SHARED("directories; full disks and power cuts hit only the journal");
+    /** Each node has its own small file system. Requires root on Linux. */
+    OWN("one ext4 file system per node; full disks and power cuts affect all files"),
+    /** Nodes use directories on the host file system. */
+    SHARED("shared file system; full disks and power cuts affect only the journal");
 
     private final String meaning;
 
@@ -20,9 +20,10 @@ public enum Disks {
     }
 
     /**
-     * Tries whether a file system can be mounted below a directory, and its power cut.
+     * Returns {@link #OWN} if a file system can be mounted and shut down under {@code directory}, otherwise
+     * {@link #SHARED}.
      *
-     * @param whyNot hears what the system said, if not
+     * @param whyNot receives the reason for falling back to the shared file system
      * @throws IOException if the directory cannot be written
      */
     public static Disks bestIn(Path directory, Consumer<String> whyNot) throws IOException {
@@ -31,14 +32,14 @@ public enum Disks {
             disk.cutPower();
             return OWN;
         } catch (IOException refused) {
-            whyNot.accept("nodes get no file systems of their own: " + refused.getMessage());
+            whyNot.accept("Dedicated file systems are unavailable: " + refused.getMessage());
             return SHARED;
         } finally {
             Directories.remove(trial);
         }
     }
 
-    /** Returns what it is, for people. */
+    /** Returns a description for the run summary. */
     public String meaning() {
         return meaning;
     }

@@ -5,9 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * A node's clock that goes slower or jumps ahead as {@link NodeFaults} says; it never goes back. Any thread.
- */
+/** A monotonic clock that slows down or jumps forward as configured in {@link NodeFaults}. Thread-safe. */
 final class FaultyClock implements NanoClock {
     private static final int PER_MILLE = 1000;
 
@@ -16,12 +14,12 @@ final class FaultyClock implements NanoClock {
     private final AtomicReference<Stretch> stretch;
 
     /**
-     * Since the pace last changed.
+     * The clock's state at the latest rate change or jump.
      *
-     * @param realNs   then, by the real clock
-     * @param shownNs  then, by this one
-     * @param pace     per mille
-     * @param jumpsMs  in all until then
+     * @param realNs real time of the change
+     * @param shownNs this clock's time at the change
+     * @param pace clock rate; 1000 is real time
+     * @param jumpsMs sum of all jumps applied so far
      */
     private record Stretch(long realNs, long shownNs, int pace, int jumpsMs) {
         long at(long nowNs) {
@@ -37,7 +35,7 @@ final class FaultyClock implements NanoClock {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // whoever changes it first
+    @SuppressWarnings("ReferenceEquality") // the baseline is replaced by compare-and-set
     public long nanoTime() {
         while (true) {
             Stretch now = stretch.get();

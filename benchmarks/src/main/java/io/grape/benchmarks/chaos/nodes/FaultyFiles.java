@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The journal's files on a disk that can be full or slow, and that remembers what was not forced, so that the conductor can take that
- * away from a killed node as a power cut would.
+ * Journal file operations that can simulate a full or slow disk. Unsynced writes are tracked, so that they can be
+ * discarded after the node is killed to simulate a power cut.
  */
 final class FaultyFiles implements FileOps {
     private final FileOps real = new PlatformFiles();
@@ -20,8 +20,8 @@ final class FaultyFiles implements FileOps {
     private final Path unforced;
 
     /**
-     * @param faults   of this node
-     * @param unforced directory for what was not forced
+     * @param faults this node's fault controls
+     * @param unforced directory for the {@link UnforcedWrites} tracking files
      */
     FaultyFiles(NodeFaults faults, Path unforced) {
         this.faults = faults;
@@ -72,7 +72,7 @@ final class FaultyFiles implements FileOps {
         }
     }
 
-    /** One file: the writer's thread writes, the force thread forces. */
+    /** A file whose unsynced ranges are tracked. Used by both the journal writer thread and the sync thread. */
     private final class Watched implements JournalFile {
         private final JournalFile file;
         private final UnforcedWrites writes;
@@ -97,7 +97,7 @@ final class FaultyFiles implements FileOps {
         public void force() throws IOException {
             long before = writes.added();
             long endNs = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(faults.forceDelayUs());
-            // The pipeline wakes this thread for its work, and may end a single wait at once.
+            // Park in a loop, because the pipeline unparks this thread whenever it has new work.
             while (endNs - System.nanoTime() > 0) {
                 LockSupport.parkNanos(endNs - System.nanoTime());
             }

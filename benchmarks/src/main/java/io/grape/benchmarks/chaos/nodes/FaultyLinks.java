@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.agrona.DirectBuffer;
 
-/** The fate of messages to peers as {@link NodeFaults} says it at that moment. Thread: the one that sends. */
+/** Drops, duplicates or delays peer messages as configured in {@link NodeFaults}. Confined to the sending thread. */
 final class FaultyLinks implements LinkFaults {
     private static final int PER_MILLE = 1000;
 

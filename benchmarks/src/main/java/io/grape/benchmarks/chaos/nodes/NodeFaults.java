@@ -10,22 +10,23 @@ import java.nio.file.StandardOpenOption;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What goes wrong in one node, in a file that the node process and the conductor both map: the conductor writes, the node reads.
+ * Fault controls for one node, shared through a memory-mapped file. The test process writes them and the node process
+ * reads them.
  *
  * <pre>
  * NodeFaults, native byte order
  * offset  size  field
- *      0     4  messages lost to peers, per mille
- *      4     4  messages held back, per mille
- *      8     4  longest hold, microseconds
- *     12     4  messages doubled, per mille
- *     16     4  the disk has no room: 1
- *     20     4  each force takes so much longer, microseconds
- *     24     4  the clock goes at so much of its pace, per mille; 0 is as it is
- *     28     4  the clock has jumped ahead by so much in all, milliseconds; stays when the rest is healed
- *     32     4  entries are not sent to peers: 1
- *     36     4  entries of the sender's own term are not: 1
- *     64     4  nothing is sent to peer 0: 1; then peer 1, 2 ...
+ *      0     4  peer messages dropped, per mille
+ *      4     4  peer messages delayed, per mille
+ *      8     4  maximum message delay, microseconds
+ *     12     4  peer messages duplicated, per mille
+ *     16     4  1 if the disk is full
+ *     20     4  delay added to each sync, microseconds
+ *     24     4  clock rate, per mille; 0 means normal speed
+ *     28     4  sum of clock jumps, milliseconds; not reset by healing
+ *     32     4  1 to drop all appends
+ *     36     4  1 to drop appends with entries from the sender's term
+ *     64     4  1 to block messages to peer 0; repeated for peers 1, 2, ...
  * </pre>
  */
 public final class NodeFaults implements AutoCloseable {
@@ -64,7 +65,7 @@ public final class NodeFaults implements AutoCloseable {
         }
     }
 
-    /** Everything is well again. */
+    /** Clears all faults except clock jumps, because the clock must remain monotonic. */
     void heal() {
         for (int offset = 0; offset < LENGTH; offset += Integer.BYTES) {
             if (offset != CLOCK_JUMPS) {
@@ -81,7 +82,7 @@ public final class NodeFaults implements AutoCloseable {
         return buffer.getIntVolatile(CUTS + peer * Integer.BYTES) != 0;
     }
 
-    /** What happens to messages on the way to any peer, each by chance. */
+    /** Sets the probabilities of dropping, duplicating and delaying outgoing peer messages. */
     public void network(int lostPerMille, int doubledPerMille, int heldPerMille, int holdUs) {
         buffer.putIntVolatile(LOST, lostPerMille);
         buffer.putIntVolatile(DOUBLED, doubledPerMille);
@@ -105,7 +106,7 @@ public final class NodeFaults implements AutoCloseable {
         return buffer.getIntVolatile(HOLD_US);
     }
 
-    /** A leader's entries do not reach its peers, or do again; votes and all else goes on. */
+    /** Sets whether outgoing AppendEntries messages are dropped. Other messages are unaffected. */
     public void noAppends(boolean areLost) {
         buffer.putIntVolatile(NO_APPENDS, areLost ? 1 : 0);
     }
@@ -114,7 +115,7 @@ public final class NodeFaults implements AutoCloseable {
         return buffer.getIntVolatile(NO_APPENDS) != 0;
     }
 
-    /** Of a leader's appends those are lost that hold an entry of its own term, until all is healed. */
+    /** Drops outgoing appends that contain an entry from the sender's current term, until healed. */
     public void noOwnEntries() {
         buffer.putIntVolatile(NO_OWN_ENTRIES, 1);
     }
@@ -123,7 +124,7 @@ public final class NodeFaults implements AutoCloseable {
         return buffer.getIntVolatile(NO_OWN_ENTRIES) != 0;
     }
 
-    /** The disk has no room, or has again. */
+    /** Sets whether the disk appears full. */
     void diskFull(boolean isFull) {
         buffer.putIntVolatile(DISK_FULL, isFull ? 1 : 0);
     }
@@ -132,12 +133,12 @@ public final class NodeFaults implements AutoCloseable {
         return buffer.getIntVolatile(DISK_FULL) != 0;
     }
 
-    /** Each force takes so much longer. */
+    /** Sets the delay added to each sync. */
     public void forceDelayUs(int delay) {
         buffer.putIntVolatile(FORCE_DELAY_US, delay);
     }
 
-    /** The clock goes slower: at so much of its pace, 1 to 1000. */
+    /** Sets the clock rate, from 1 to 1000 (normal speed). */
     public void clockPerMille(int pace) {
         buffer.putIntVolatile(CLOCK_PACE, pace);
     }
@@ -147,7 +148,7 @@ public final class NodeFaults implements AutoCloseable {
         return pace == 0 ? FULL_PACE : pace;
     }
 
-    /** The clock jumps ahead; a new process starts from its own clock. */
+    /** Moves the clock forward. A restarted process ignores earlier jumps. */
     public void clockJumpMs(int ahead) {
         buffer.putIntVolatile(CLOCK_JUMPS, buffer.getIntVolatile(CLOCK_JUMPS) + ahead);
     }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory on the file system of the machine: only the journal meets faults there, in {@link FaultyFiles}. */
+/**
+ * A directory on the host file system. Full disks and power cuts affect only the journal, through
+ * {@link FaultyFiles}.
+ */
 record SharedDisk(Path directory, NodeFaults faults) implements Disk {
     @Override
     public void fill() {
@@ -14,7 +17,7 @@ record SharedDisk(Path directory, NodeFaults faults) implements Disk {
 
     @Override
     public void cutPower() {
-        // The machine's cache outlives the process.
+        // Unsynced data survives in the host's page cache.
     }
 
     @Override
@@ -42,6 +45,6 @@ record SharedDisk(Path directory, NodeFaults faults) implements Disk {
 
     @Override
     public void close() {
-        // Nothing is held.
+        // No resources to release.
     }
 }

@@ -18,15 +18,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * An ext4 of one node's own, in a sparse image beside its directory. It can really be full, and at a power cut the kernel drops what was not
- * forced of every file, mapped ones and their names too.
+ * A dedicated ext4 file system for one node, backed by a sparse image next to its data directory. It produces real
+ * out-of-space errors, and a power cut discards all unsynced data, including memory-mapped writes and directory
+ * entries.
  *
- * <p>Needs Linux, {@code mkfs.ext4}, {@code fallocate} and the right to mount. The image stays when this is closed. One thread, and a shutdown hook.
+ * <p>Requires Linux, {@code mkfs.ext4}, {@code fallocate} and permission to mount. Closing does not delete the image.
+ * Not thread-safe, except that a shutdown hook may unmount it.
  */
 final class SmallFileSystem implements Disk {
     private static final long BYTES = 4L << 30;
 
-    /** {@code EXT4_IOC_SHUTDOWN} and {@code EXT4_GOING_FLAGS_NOLOGFLUSH} of {@code linux/ext4.h}. */
+    /** This request code and the flag below are defined in {@code linux/ext4.h}. */
     private static final long SHUTDOWN = 0x8004_587DL;
 
     private static final int WITHOUT_FLUSH = 2;
@@ -38,9 +40,9 @@ final class SmallFileSystem implements Disk {
     private volatile boolean isMounted;
 
     /**
-     * Makes it, and mounts it at a directory that does not exist yet.
+     * Creates the file system and mounts it at {@code directory}, which must not exist yet.
      *
-     * @throws IOException with what the system said, if it does not allow that
+     * @throws IOException if formatting or mounting fails
      */
     SmallFileSystem(Path directory) throws IOException {
         this.directory = Files.createDirectory(directory);
@@ -48,7 +50,7 @@ final class SmallFileSystem implements Disk {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(BYTES);
         }
-        // No blocks are kept for root, as whom the node runs.
+        // Reserve no blocks for root, because the node runs as root.
         Program.run("mkfs.ext4", "-q", "-m", "0", image.toString());
         mount();
         this.detachOnShutdown = ShutdownHook.add("detach-disk", this::detach);
@@ -64,7 +66,7 @@ final class SmallFileSystem implements Disk {
         isMounted = false;
     }
 
-    /** Only the image has this directory, so what is done through it cannot hit the file system of the machine. */
+    /** Returns a directory that exists only in the image, so operations on it cannot affect the host file system. */
     private Path inside() {
         return directory.resolve("lost+found");
     }
@@ -78,7 +80,7 @@ final class SmallFileSystem implements Disk {
         try {
             Program.run("fallocate", "--length", Long.toString(BYTES), ballast().toString());
         } catch (IOException noRoom) {
-            // More is asked for than there is, and the file keeps what it got.
+            // Expected: the request exceeds the free space, and the file keeps the blocks already allocated.
             if (!Files.exists(ballast()) || Files.size(ballast()) == 0) {
                 throw noRoom;
             }
@@ -92,7 +94,7 @@ final class SmallFileSystem implements Disk {
         mount();
     }
 
-    /** Has the file system that holds a path write nothing more, not its own log either. */
+    /** Shuts down the file system that contains {@code path} without flushing its data or its journal. */
     private static void shutDown(Path path) throws IOException {
         Linker.Option afterTwo = Linker.Option.firstVariadicArg(2);
         MethodHandle open = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), afterTwo);
@@ -104,10 +106,10 @@ final class SmallFileSystem implements Disk {
             result = (int) ioctl.invokeExact(descriptor, SHUTDOWN, arena.allocateFrom(JAVA_INT, WITHOUT_FLUSH));
             close.invokeExact(descriptor);
         } catch (Throwable failed) {
-            throw new IOException("the C library cannot be called", failed);
+            throw new IOException("native call to shut down the file system failed", failed);
         }
         if (result != 0) {
-            throw new IOException("the file system of " + path + " was not shut down: is it mounted?");
+            throw new IOException("cannot shut down the file system at " + path + "; check that it is mounted");
         }
     }
 
@@ -134,12 +136,12 @@ final class SmallFileSystem implements Disk {
             mount();
         }
         if (Files.deleteIfExists(ballast())) {
-            // Else its blocks come back only with the next commit of the file system's log.
+            // Without a sync, the blocks are not freed until the next ext4 journal commit.
             Program.run("sync", inside().toString());
         }
     }
 
-    /** Also under a process that still runs: the kernel lets go of it with the last open file. */
+    /** Unmounts lazily, so a node may still be running. The kernel releases the mount when its last file is closed. */
     private synchronized void detach() {
         if (isMounted) {
             try {

@@ -18,20 +18,22 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Which ranges of one file were written and not forced since, in a mapped file of its own that survives SIGKILL.
+ * Tracks the unsynced byte ranges of one file. The state is stored in a separate memory-mapped file, so it survives
+ * SIGKILL.
  *
  * <pre>
  * UnforcedWrites, native byte order
  * offset  size  field
- *      0     8  ranges ever added
- *      8     8  of these forced
- *     16     4  length of the path
- *     20     n  path of the watched file, UTF-8
- *   3584   512  first sector of the watched file, before the last write to its beginning
+ *      0     8  number of ranges written
+ *      8     8  number of ranges synced
+ *     16     4  path length
+ *     20     n  path of the tracked file, UTF-8
+ *   3584   512  first sector of the tracked file before the latest write at position 0
  *   4096    16  ring of ranges: position, length
  * </pre>
  *
- * <p>A lost header is the one before it; all else that is lost becomes zeros, which a journal reads as it does old batches. One thread adds, one tells what was forced.
+ * <p>A lost header write reverts to the previous header. Other lost sectors are zeroed, which the journal treats like
+ * stale batches. One thread records writes and another records syncs.
  */
 final class UnforcedWrites {
     private static final int ADDED = 0;
@@ -76,7 +78,7 @@ final class UnforcedWrites {
         Files.deleteIfExists(file(directory, watched));
     }
 
-    /** Notes a range before it is written. */
+    /** Records a range. Must be called before the range is written. */
     void add(long position, int length) throws IOException {
         if (position == 0) {
             try (InputStream file = Files.newInputStream(watched())) {
@@ -85,7 +87,7 @@ final class UnforcedWrites {
         }
         long added = added();
         if (added - buffer.getLongVolatile(FORCED) == PLACES) {
-            throw new IllegalStateException("more than " + PLACES + " writes without a force");
+            throw new IllegalStateException("more than " + PLACES + " writes without a sync");
         }
         int place = place(added);
         buffer.putLong(place, position);
@@ -93,12 +95,12 @@ final class UnforcedWrites {
         buffer.putLongVolatile(ADDED, added + 1);
     }
 
-    /** Returns how many ranges were added. */
+    /** Returns the total number of ranges recorded. */
     long added() {
         return buffer.getLongVolatile(ADDED);
     }
 
-    /** Notes that the first so many ranges are on the disk. */
+    /** Marks the first {@code count} ranges as durable. */
     void forced(long count) {
         buffer.putLongVolatile(FORCED, count);
     }
@@ -107,7 +109,7 @@ final class UnforcedWrites {
         return RING + (int) (range % PLACES) * RANGE;
     }
 
-    /** Returns whether a node that runs has written something that it has not forced. */
+    /** Returns whether any tracked file has unsynced writes. The node may be running. */
     static boolean hasAny(Path directory) throws IOException {
         for (Path file : files(directory)) {
             UnforcedWrites writes = map(file);
@@ -128,9 +130,9 @@ final class UnforcedWrites {
     }
 
     /**
-     * Cuts the power of a node whose process is gone: what was not forced is lost, or each sector of it is lost or kept by chance.
+     * Simulates a power cut by discarding all unsynced sectors, or a random subset of them. The node must be stopped.
      *
-     * @return sectors lost
+     * @return the number of sectors lost
      */
     static int cutPower(Path directory, boolean keepsSome, RandomGenerator random) throws IOException {
         int lost = 0;

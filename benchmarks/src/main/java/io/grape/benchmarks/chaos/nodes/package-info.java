@@ -1,8 +1,9 @@
 /**
- * Node processes that can be hurt: their links, their disks, their clocks and their code.
+ * Node processes with injectable network, disk, clock and code faults.
  *
- * <p>{@code ChaosCluster} is the conductor's side, on one thread; {@code ChaosNode} is the main class of the node processes, where {@code
- * NodeFaults} is read by the node's own threads. {@code BrokenBuild} makes nodes with a known defect.
+ * <p>{@code ChaosCluster} controls the nodes from a single thread of the test process. {@code ChaosNode} is the main
+ * class of each node, whose threads read the active faults from {@code NodeFaults}. {@code BrokenBuild} injects known
+ * bugs.
  */
 @NullMarked
 package io.grape.benchmarks.chaos.nodes;

@@ -5,37 +5,37 @@ import java.util.List;
 /**
  * One axis of a chart.
  *
- * @param label       with its unit
- * @param logarithmic whether equal lengths are equal ratios; then only figures above zero are drawn
- * @param ticks       where the axis is marked; empty to let the chart choose
+ * @param label axis label, including the unit
+ * @param logarithmic whether the scale is logarithmic, in which case only positive values are drawn
+ * @param ticks tick marks; empty to choose them automatically
  */
 public record Axis(String label, boolean logarithmic, List<Tick> ticks) {
     /**
-     * A mark.
+     * A tick mark.
      *
-     * @param at   the figure
-     * @param text what is written there
+     * @param at data value at the tick
+     * @param text tick label
      */
     public record Tick(double at, String text) {}
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the ticks. */
     public Axis {
         ticks = List.copyOf(ticks);
     }
 
-    /** Returns an axis on which equal lengths are equal differences. */
+    /** Returns a linear axis with automatic ticks. */
     public static Axis linear(String label) {
         return new Axis(label, false, List.of());
     }
 
-    /** Returns an axis on which equal lengths are equal ratios. */
+    /** Returns a logarithmic axis with automatic ticks. */
     public static Axis logarithmic(String label) {
         return new Axis(label, true, List.of());
     }
 
     /**
-     * Returns the axis of percentiles, on which each nine has the same length. A percentile p, 0 to 100, is drawn at
-     * {@link #percentile}.
+     * Returns a percentile axis on which 90, 99 and 99.9 are equally spaced. Use {@link #percentile} to compute
+     * coordinates.
      */
     public static Axis percentiles() {
         return new Axis(
@@ -50,7 +50,7 @@ public record Axis(String label, boolean logarithmic, List<Tick> ticks) {
                         new Tick(percentile(99.99), "99.99")));
     }
 
-    /** Returns the place of a percentile, 0 to below 100, on the axis of percentiles: one in how many is above it. */
+    /** Returns the coordinate of a percentile in the range [0, 100) on the percentile axis. */
     public static double percentile(double percentile) {
         return 100 / (100 - percentile);
     }

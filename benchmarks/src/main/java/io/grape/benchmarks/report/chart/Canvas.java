@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The document under a chart: frame, axes, legend and the elements that the charts place. One thread.
+ * Builds the SVG document of a chart: background, axes, legend and plotted elements. Not thread-safe.
  *
- * <p>Ink and paper change with the reader's colour scheme; the colours of the series have about the same contrast to both.
+ * <p>Text and background follow the viewer's light or dark colour scheme. The series colours have similar contrast in
+ * both.
  */
 final class Canvas {
     static final int WIDTH = 760;
@@ -39,7 +40,7 @@ final class Canvas {
 
     private final Formatter svg = new Formatter(new StringBuilder(), Locale.ROOT);
 
-    /** Begins a document without a legend. */
+    /** Starts a document without a legend. */
     Canvas(String title, int height) {
         svg.format(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">\n",
@@ -50,9 +51,9 @@ final class Canvas {
     }
 
     /**
-     * Begins a document with room for two axes.
+     * Starts a document with a plot area and a legend.
      *
-     * @param names of the series, for the legend
+     * @param names series names for the legend
      */
     Canvas(String title, List<String> names) {
         this(title, LEGEND_TOP + Math.ceilDiv(names.size(), LEGEND_COLUMNS) * LEGEND_LINE);
@@ -96,7 +97,7 @@ final class Canvas {
         svg.format("<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>\n", kind, x1, y1, x2, y2);
     }
 
-    /** Draws the range of the rounds. */
+    /** Draws an error bar for the range across rounds. */
     void whisker(int series, double x, double low, double high) {
         svg.format(
                 "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"1.5\" opacity=\"0.6\"/>\n",

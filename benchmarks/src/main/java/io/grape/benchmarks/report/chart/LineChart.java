@@ -8,43 +8,43 @@ import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /**
- * Lines: one a series, in the order of its points. Serves recall beside queries a second, latency by percentile, latency by rate.
+ * A line chart, such as throughput against recall or latency by percentile.
  *
- * @param title  what is shown
- * @param x      the horizontal axis
- * @param y      the vertical axis
- * @param series the lines; the first eight have colours of their own
+ * @param title chart title
+ * @param x horizontal axis
+ * @param y vertical axis
+ * @param series lines to draw; colours repeat after eight
  */
 public record LineChart(String title, Axis x, Axis y, List<Series> series) {
     /**
-     * One line.
+     * One line of the chart.
      *
-     * @param name   for the legend
-     * @param points in the order in which they are joined
+     * @param name legend label
+     * @param points data points in drawing order
      */
     public record Series(String name, List<Point> points) {
-        /** Copies the list. */
+        /** Makes a defensive copy of the points. */
         public Series {
             points = List.copyOf(points);
         }
     }
 
     /**
-     * A place on a line.
+     * A data point with an optional error bar.
      *
-     * @param x    figure on the horizontal axis
-     * @param y    median of the rounds; not drawn if NaN, or not above zero on a logarithmic axis
-     * @param low  least of the rounds, NaN if there was one round only
-     * @param high greatest of the rounds, NaN if there was one round only
+     * @param x value on the horizontal axis
+     * @param y median across rounds; skipped if NaN, or if not positive on a logarithmic axis
+     * @param low minimum across rounds, or NaN for a single round
+     * @param high maximum across rounds, or NaN for a single round
      */
     public record Point(double x, double y, double low, double high) {
-        /** Makes a place without a range. */
+        /** Creates a point without an error bar. */
         public Point(double x, double y) {
             this(x, y, Double.NaN, Double.NaN);
         }
     }
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the series. */
     public LineChart {
         series = List.copyOf(series);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
 
-/** Maps the figures of one axis to places in the picture, and chooses its marks. Immutable. */
+/** Maps the values of one axis to pixel coordinates and chooses its ticks. Immutable. */
 final class Scale {
     private static final int MARKS = 6;
     private static final int DECADES_WITH_STEPS = 2;
@@ -26,11 +26,11 @@ final class Scale {
     }
 
     /**
-     * Fits an axis to figures.
+     * Creates a scale that covers the given values.
      *
-     * @param figures all that will be drawn; NaN is ignored
-     * @param from    where the least of them lies in the picture
-     * @param to      where the greatest lies
+     * @param figures values to plot; NaN is ignored
+     * @param from pixel coordinate of the lower bound
+     * @param to pixel coordinate of the upper bound
      */
     static Scale fit(Axis axis, double[] figures, double from, double to) {
         double[] drawn = DoubleStream.concat(
@@ -48,19 +48,19 @@ final class Scale {
         return new Scale(axis, low, high > low ? high : low + step, from, to);
     }
 
-    /** Returns whether a figure has a place. */
+    /** Returns whether the value can be plotted on this scale. */
     boolean holds(double figure) {
         return Double.isFinite(figure) && (!axis.logarithmic() || figure > 0);
     }
 
-    /** Returns the place of a figure. */
+    /** Returns the pixel coordinate of a value. */
     double at(double figure) {
         double share =
                 axis.logarithmic() ? Math.log(figure / low) / Math.log(high / low) : (figure - low) / (high - low);
         return from + share * (to - from);
     }
 
-    /** Returns the marks, least first. */
+    /** Returns the ticks in ascending order. */
     List<Tick> ticks() {
         if (!axis.ticks().isEmpty()) {
             return axis.ticks();
@@ -91,7 +91,7 @@ final class Scale {
         return ticks;
     }
 
-    /** Returns 1, 2 or 5 times a power of ten, so that there are about half a dozen in the range. */
+    /** Returns a tick interval of 1, 2 or 5 times a power of ten that gives about six ticks over the range. */
     private static double step(double range) {
         double rough = range / MARKS;
         double power = Math.pow(10, Math.floor(Math.log10(rough)));
@@ -99,7 +99,7 @@ final class Scale {
         return power * (digit <= 1 ? 1 : digit <= 2 ? 2 : digit <= 5 ? 5 : 10);
     }
 
-    /** Returns a figure as short as it can be read: {@code 0.95}, {@code 12}, {@code 3.4k}, {@code 2M}. */
+    /** Formats a value compactly, for example {@code 0.95}, {@code 12}, {@code 34.5k} or {@code 2M}. */
     static String text(double figure) {
         double size = Math.abs(figure);
         if (size >= 1e6) {

@@ -1,7 +1,7 @@
 /**
- * Pictures of figures as SVG files: lines over plain data, readable on light and on dark pages.
+ * Renders line charts as SVG that is readable on light and dark backgrounds.
  *
- * <p>One thread. Knows nothing of what is measured; the same data gives the same bytes.
+ * <p>Output is deterministic and independent of any particular benchmark. Rendering runs on the calling thread.
  */
 @NullMarked
 package io.grape.benchmarks.report.chart;

@@ -11,23 +11,24 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compares two result files of the same benchmark: for each figure that both have, new by old, and the least and greatest
- * ratio that a pair of rounds would have given. A difference is called clear only if the ranges of the rounds do not touch.
- * Immutable.
+ * Compares two result files of the same benchmark.
+ *
+ * <p>For each measurement in both files, reports the ratio of new to old and the range of that ratio over all pairs
+ * of rounds. A difference is significant only if the ranges of the two runs do not overlap. Immutable.
  */
 public final class Comparison {
     private final String title;
     private final List<Line> lines;
 
     /**
-     * One figure in both runs.
+     * One measurement compared across both runs.
      *
-     * @param name   row and column
+     * @param name row and column name
      * @param before median of the old run
-     * @param after  median of the new run
-     * @param least  the least ratio of any new round to any old round
-     * @param most   the greatest one; both are NaN if one of the runs had one round only
-     * @param better which way is good
+     * @param after median of the new run
+     * @param least minimum ratio of a new round to an old round, or NaN if either run has only one round
+     * @param most maximum such ratio, or NaN if either run has only one round
+     * @param better direction of improvement
      */
     record Line(String name, double before, double after, double least, double most, Better better) {
         double ratio() {
@@ -42,7 +43,10 @@ public final class Comparison {
             return least > 1 || most < 1;
         }
 
-        /** Returns by what factor the new run is worse, below 1 if it is better; 1 if neither way is good. */
+        /**
+         * Returns the factor by which the new run is worse: below 1 for an improvement, and 1 for an informational
+         * column.
+         */
         double worse() {
             return switch (better) {
                 case LOWER -> ratio();
@@ -53,7 +57,7 @@ public final class Comparison {
 
         String verdict() {
             if (!isNoiseKnown()) {
-                return "one round: noise not known";
+                return "single round: noise unknown";
             }
             if (!isClear()) {
                 return "within the noise";
@@ -71,9 +75,9 @@ public final class Comparison {
     }
 
     /**
-     * Reads both files.
+     * Reads and compares two result files.
      *
-     * @throws IOException if one cannot be read or is no result
+     * @throws IOException if a file is unreadable or malformed, or the files share no measurements
      */
     public static Comparison of(Path before, Path after) throws IOException {
         ResultFile old = ResultFile.read(before);
@@ -89,7 +93,7 @@ public final class Comparison {
             });
         });
         if (lines.isEmpty()) {
-            throw new IOException(before + " and " + after + " have no figure in common");
+            throw new IOException(before + " and " + after + " have no measurements in common");
         }
         return new Comparison(now.title(), lines);
     }
@@ -105,16 +109,16 @@ public final class Comparison {
                 after.better());
     }
 
-    /** Divides; whatever comes after nothing, such as requests that fail, is more by any factor. */
+    /** Divides, treating 0/0 as 1. Any increase from zero, such as newly failing requests, gives infinity. */
     private static double ofOne(double after, double before) {
         return after == before ? 1 : after / before;
     }
 
-    /** Prints one line a figure, in Markdown. */
+    /** Prints a Markdown table with one row per measurement. */
     public void print(PrintWriter out) {
         out.println("## " + title);
         out.println();
-        out.println("| | old | new | new / old | noise of the rounds | |");
+        out.println("| | old | new | new / old | range across rounds | |");
         out.println("|---|---:|---:|---:|---:|---|");
         for (Line line : lines) {
             out.printf(
@@ -132,9 +136,10 @@ public final class Comparison {
     }
 
     /**
-     * Returns how many figures are worse by more than a factor, beyond the noise where it is known.
+     * Returns the number of measurements that regressed by more than a factor, ignoring differences known to be
+     * within the noise.
      *
-     * @param factor above 1, such as 1.2
+     * @param factor threshold greater than 1, such as 1.2
      */
     public int regressions(double factor) {
         return (int) lines.stream()

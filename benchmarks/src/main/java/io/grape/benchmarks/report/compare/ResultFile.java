@@ -17,27 +17,27 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The figures of one result file, by row and column.
+ * The measurements parsed from one result file.
  *
- * @param title   of the benchmark
- * @param figures row, then column, in the order of the file
+ * @param title benchmark title
+ * @param figures measurements keyed by row and then by column, in file order
  */
 record ResultFile(String title, Map<String, Map<String, Figure>> figures) {
     /**
-     * One figure.
+     * One value summarised over rounds.
      *
-     * @param median of the rounds
-     * @param low    least of the rounds
-     * @param high   greatest of the rounds
-     * @param rounds how many there were; with fewer than two the noise is not known
-     * @param better which way is good
+     * @param median median across rounds
+     * @param low minimum across rounds
+     * @param high maximum across rounds
+     * @param rounds number of rounds; at least two are needed to estimate noise
+     * @param better direction of improvement
      */
     record Figure(double median, double low, double high, int rounds, Better better) {}
 
     /**
-     * Reads a file of a {@code Report}, or JMH's own.
+     * Reads a JSON file written by {@code Report} or by JMH.
      *
-     * @throws IOException if it cannot be read or is neither
+     * @throws IOException if the file is unreadable or in neither format
      */
     static ResultFile read(Path file) throws IOException {
         try (JsonParser parser =
@@ -50,7 +50,7 @@ record ResultFile(String title, Map<String, Map<String, Figure>> figures) {
             Map<?, ?> report = object(content);
             return new ResultFile(String.valueOf(report.get("title")), report(report));
         } catch (JacksonException | ClassCastException malformed) {
-            throw new IOException(file + " is not a result of a benchmark: " + malformed.getMessage(), malformed);
+            throw new IOException(file + " is not a benchmark result file: " + malformed.getMessage(), malformed);
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
         }
@@ -121,7 +121,7 @@ record ResultFile(String title, Map<String, Map<String, Figure>> figures) {
         return new Figure(median, low, high, rounds.size(), better);
     }
 
-    /** Returns the value at the parser's token: String, Double, Boolean, List, Map, or the text "null". */
+    /** Reads the value at the current token as a Map, List or Double. All other scalars are returned as strings. */
     private static Object value(JsonParser parser) {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {

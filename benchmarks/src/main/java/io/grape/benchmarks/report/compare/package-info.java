@@ -1,7 +1,7 @@
 /**
- * Two runs of a benchmark beside each other: the ratio of each figure, with the noise of the rounds.
+ * Compares two runs of a benchmark, using the variation between rounds to separate changes from noise.
  *
- * <p>One thread. Reads what {@code Report} and JMH write.
+ * <p>Reads the JSON output of {@code Report} and JMH. Runs on the calling thread.
  */
 @NullMarked
 package io.grape.benchmarks.report.compare;

@@ -13,9 +13,12 @@ import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 
-/** The driver of contenders on the JVM: {@code ContenderMain NAME} and the arguments of the package's description. */
+/**
+ * Driver process for the JVM-based engines. Takes the engine name followed by the arguments listed in the package
+ * documentation.
+ */
 public final class ContenderMain {
-    /** Neighbours asked for. */
+    /** Number of neighbours per query. */
     public static final int K = 10;
 
     private ContenderMain() {}
@@ -29,7 +32,7 @@ public final class ContenderMain {
                 serve(index, job);
             }
         }
-        // Libraries may leave threads behind that are no daemons.
+        // Libraries may leave non-daemon threads running.
         System.exit(0);
     }
 
@@ -38,7 +41,7 @@ public final class ContenderMain {
             case "grape" -> new GrapeIndex(job);
             case "lucene" -> new LuceneIndex(job);
             case "jvector" -> new JVectorIndex(job);
-            default -> throw new IllegalArgumentException("unknown contender " + name);
+            default -> throw new IllegalArgumentException("unknown engine " + name);
         };
     }
 
@@ -101,7 +104,7 @@ public final class ContenderMain {
         return "@done " + wall + " " + cpu;
     }
 
-    @SuppressWarnings("SystemOut") // the line protocol
+    @SuppressWarnings("SystemOut") // stdout carries the line protocol
     private static void say(String line) {
         System.out.println(line);
         System.out.flush();

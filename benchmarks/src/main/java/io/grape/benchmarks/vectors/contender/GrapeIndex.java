@@ -14,7 +14,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Our store with its graph, through the public API: what is measured is what a node runs. */
+/** Grape's point store and graph index, accessed through the same public API that a node uses. */
 final class GrapeIndex implements Index {
     private static final int BATCH = 1_000;
     private static final long BUDGET_BYTES = 32L << 30;
@@ -45,11 +45,12 @@ final class GrapeIndex implements Index {
             GraphIndexer helper = first.newHelper();
             boolean stores = i == 1;
             helpers.add(Thread.ofPlatform().start(() -> {
-                // As in a node, rows are linked while others are stored.
+                // Index concurrently with writes, as a node does.
                 if (stores) {
                     store(rows);
                 }
-                // It has nothing to do now and then, while the first one sees to what is dead.
+                // Loop on the backlog: a worker may briefly find no work while the primary indexer handles deleted
+                // rows.
                 while (first.backlog() > 0) {
                     helper.buildWork(BATCH);
                 }
@@ -60,12 +61,12 @@ final class GrapeIndex implements Index {
             first.buildWork(BATCH);
         }
         if (store.size() != job.rows()) {
-            throw new IOException(store.size() + " of " + job.rows() + " rows were stored");
+            throw new IOException("only " + store.size() + " of " + job.rows() + " rows were stored");
         }
         drain(first);
         if (first.backlog() > 0) {
             throw new IOException(
-                    first.backlog() + " of " + job.rows() + " rows are not linked, and the indexer has nothing to do");
+                    "indexing stalled: " + first.backlog() + " of " + job.rows() + " rows are not indexed");
         }
         store.checkpoint(1);
     }
@@ -107,7 +108,7 @@ final class GrapeIndex implements Index {
     public int search(float[] query, int beam, int[] found) {
         Searcher open = searcher;
         if (open == null) {
-            throw new IllegalStateException("not open");
+            throw new IllegalStateException("index is not open");
         }
         put(query);
         int count = open.search(vector, 0, ContenderMain.K, beam);

@@ -2,20 +2,20 @@ package io.grape.benchmarks.vectors.contender;
 
 import java.io.IOException;
 
-/** An index of one library, built in a directory and searched from there. One thread. */
+/** Adapter for one library's on-disk vector index. Not thread-safe. */
 interface Index extends AutoCloseable {
-    /** Builds and saves it. */
+    /** Builds and saves the index. */
     void build(int threads) throws IOException, InterruptedException;
 
-    /** Opens what was built. */
+    /** Opens a previously built index. */
     void open() throws IOException;
 
     /**
-     * Searches.
+     * Searches for the nearest neighbours of a query.
      *
-     * @param beam  how widely to search: ef, or what the library calls it
-     * @param found takes the row numbers, nearest first
-     * @return number found
+     * @param beam candidate list size
+     * @param found receives the row numbers, nearest first
+     * @return the number of results
      */
     int search(float[] query, int beam, int[] found) throws IOException;
 

@@ -37,8 +37,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JVector's graph on disk with product quantization fused into the nodes and exact vectors beside them: degree 32, build beam
- * 200, with upper layers; what the beam holds is scored again exactly, as its documentation has it.
+ * JVector's hierarchical on-disk graph with fused product quantization and inline full-precision vectors, using
+ * maximum degree 32 and {@code efConstruction} 200. Candidates are reranked exactly, as the JVector documentation
+ * recommends.
  */
 final class JVectorIndex implements Index {
     private static final int DEGREE = 32;
@@ -46,7 +47,7 @@ final class JVectorIndex implements Index {
     private static final float OVERFLOW = 1.2f;
     private static final float ALPHA = 1.2f;
     private static final int CLUSTERS = 256;
-    /** Components a subspace: two where there are few of them, else four. */
+    /** PQ subspaces have two dimensions for vectors below this dimension, and four otherwise. */
     private static final int SMALL_DIMENSION = 200;
 
     private static final VectorTypeSupport TYPES =
@@ -70,7 +71,7 @@ final class JVectorIndex implements Index {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // its successor does not say whether there are upper layers
+    @SuppressWarnings("deprecation") // the replacement API has no hierarchy option
     public void build(int threads) throws IOException {
         RandomAccessVectorValues vectors = vectors();
         int subspaces = job.dimension() / (job.dimension() < SMALL_DIMENSION ? 2 : 4);
@@ -125,7 +126,7 @@ final class JVectorIndex implements Index {
     public int search(float[] query, int beam, int[] found) {
         GraphSearcher open = searcher;
         if (open == null) {
-            throw new IllegalStateException("not open");
+            throw new IllegalStateException("index is not open");
         }
         VectorFloat<?> vector = TYPES.createFloatVector(query);
         ScoringView view = (ScoringView) open.getView();

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** What a driver is told on its command line. */
+/** The parsed command-line arguments of a driver. */
 record Job(
         String mode,
         Path base,

@@ -21,8 +21,9 @@ import org.apache.lucene.store.MMapDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lucene's HNSW over float32, one segment, M 16 (32 edges at the bottom), build beam 200; asked below its query classes, which
- * would only add cost. Rows are added in order into one segment, so a document's number is its row.
+ * Lucene's float32 HNSW index with M 16 (32 neighbours on level 0) and {@code efConstruction} 200. Searches call the
+ * leaf reader directly to avoid query overhead. Rows are added in order to a single segment, so the doc id equals the
+ * row number.
  */
 final class LuceneIndex implements Index {
     private static final int M = 16;
@@ -77,7 +78,7 @@ final class LuceneIndex implements Index {
         DirectoryReader opened = DirectoryReader.open(files);
         reader = opened;
         if (opened.leaves().size() != 1) {
-            throw new IOException(opened.leaves().size() + " segments instead of one");
+            throw new IOException("expected one segment, found " + opened.leaves().size());
         }
         LeafReader only = opened.leaves().getFirst().reader();
         leaf = only;
@@ -89,7 +90,7 @@ final class LuceneIndex implements Index {
         LeafReader open = leaf;
         AcceptDocs accept = all;
         if (open == null || accept == null) {
-            throw new IllegalStateException("not open");
+            throw new IllegalStateException("index is not open");
         }
         TopKnnCollector collector = new TopKnnCollector(Math.max(beam, found.length), Integer.MAX_VALUE);
         open.searchNearestVectors(FIELD, query, collector, accept);

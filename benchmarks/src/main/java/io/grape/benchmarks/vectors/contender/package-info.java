@@ -1,11 +1,14 @@
 /**
- * One contender in one process, driven by lines on its standard input.
+ * Drivers that run one index engine per process, which isolates JIT profiles, heaps and caches.
  *
- * <p>Every driver, also those in C++ and JavaScript, is started with the same arguments: {@code build|serve}, base file, query
- * file, rows, queries, dimension, {@code cosine|dot|euclidean}, index directory, threads. A build ends with {@code @built wallNs
- * cpuNs}. A server says {@code @ready}; then each line {@code search BEAM} makes it ask all queries one after another, write
- * into {@code results.bin} ten row numbers a query and after them the nanoseconds of each, and say {@code @done wallNs
- * cpuNs}. It ends with its input. A process of its own for each contender keeps profiles, heaps and caches apart.
+ * <p>All drivers, including those in C++ and JavaScript, take the same arguments: {@code build|serve}, base file,
+ * query file, row count, query count, dimension, {@code cosine|dot|euclidean}, index directory and thread count.
+ *
+ * <p>In build mode, the driver builds the index and prints {@code @built wallNs cpuNs}.
+ *
+ * <p>In serve mode, it prints {@code @ready} and reads commands from stdin until end of input. For each {@code search
+ * EF} line, it runs all queries sequentially, writes {@code results.bin} and prints {@code @done wallNs cpuNs}. The
+ * file contains ten row numbers per query, followed by each query's latency in nanoseconds.
  */
 @NullMarked
 package io.grape.benchmarks.vectors.contender;

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.nio.file.Files;
 
-/** A prepared set, opened: rows, queries, and the true neighbours of each query. Any thread. */
+/** An open dataset: base vectors, queries and ground-truth neighbours. Thread-safe. */
 public final class Corpus {
     private final VectorSet set;
     private final FloatRows rows;
@@ -21,7 +21,7 @@ public final class Corpus {
     }
 
     /**
-     * Opens a set.
+     * Opens a prepared dataset.
      *
      * @throws IOException if its files cannot be read
      */
@@ -37,7 +37,7 @@ public final class Corpus {
         return new Corpus(set, FloatRows.map(set.baseFile(), set.dimension()), queries, truth);
     }
 
-    /** Returns what was opened. */
+    /** Returns the dataset descriptor. */
     public VectorSet set() {
         return set;
     }
@@ -52,7 +52,7 @@ public final class Corpus {
         rows.read(row, into);
     }
 
-    /** Returns the n-th query; after the last comes the first. */
+    /** Returns the query with the given sequence number, wrapping around after the last. */
     public float[] query(long number) {
         return queries[(int) (number % queries.length)];
     }
@@ -62,7 +62,10 @@ public final class Corpus {
         return queries.length;
     }
 
-    /** Returns how many of the found rows are among as many true neighbours of a query. */
+    /**
+     * Returns how many of the first {@code count} results are among the query's {@code count} true nearest
+     * neighbours.
+     */
     public int hits(int query, int[] found, int count) {
         int hits = 0;
         for (int i = 0; i < count; i++) {

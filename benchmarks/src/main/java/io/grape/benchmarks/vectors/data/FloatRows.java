@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** A mapped file of raw little-endian float32 rows. Any thread; mapped until the process ends. */
+/** A memory-mapped file of little-endian float32 vectors. Thread-safe; stays mapped until the process exits. */
 public final class FloatRows {
     private static final ValueLayout.OfFloat FLOAT =
             ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -33,7 +33,7 @@ public final class FloatRows {
         }
     }
 
-    /** Number of rows. */
+    /** Returns the number of rows. */
     public int count() {
         return (int) (memory.byteSize() / ((long) dimension * Float.BYTES));
     }

@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.util.Arrays;
 
 /**
- * Finds the true neighbours of all queries by our exact kernel, and holds a sample of them against a plain float64 loop: two
- * rows may change places only where their distances are equal to seven digits.
+ * Computes the exact nearest neighbours of all queries with Grape's distance kernel, and verifies a sample against a
+ * scalar float64 scan. The two rankings may differ only where distances are equal within a small tolerance.
  */
 final class GroundTruth {
     private static final int BLOCK_ROWS = 1024;
@@ -32,7 +32,7 @@ final class GroundTruth {
         this.stride = DistanceKernel.strideBytes(set.dimension());
     }
 
-    /** Writes the truth file. */
+    /** Computes and writes the ground-truth file. */
     static void write(VectorSet set) throws IOException {
         GroundTruth truth = new GroundTruth(set);
         float[][] keys = new float[set.queries()][VectorSet.TRUTH];
@@ -120,8 +120,7 @@ final class GroundTruth {
         for (int i = 0; i < VectorSet.TRUTH; i++) {
             double found = distances[nearest[i]];
             if (Math.abs(found - sorted[i]) > TOLERANCE * Math.max(1, Math.abs(sorted[i]))) {
-                throw new IllegalStateException("query " + query + ": neighbour " + i + " of the exact scan is at "
-                        + found + ", that of a float64 scan at " + sorted[i]);
+                throw new IllegalStateException("ground truth mismatch for query " + query + ": neighbour " + i + " has distance " + found + ", but the float64 scan found " + sorted[i]);
             }
         }
     }

@@ -5,34 +5,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs a program to its end. */
+/** Runs external programs to completion. */
 public final class Processes {
     private Processes() {}
 
     /**
-     * Runs it with this process's output.
+     * Runs a command with inherited standard streams and waits for it to exit.
      *
-     * @throws IOException if it fails
+     * @throws IOException if the command fails
      */
     public static void run(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).inheritIO().start();
         try {
             int code = process.waitFor();
             if (code != 0) {
-                throw new IOException(command.getFirst() + " ended with " + code);
+                throw new IOException(command.getFirst() + " exited with code " + code);
             }
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + command.getFirst() + " ran", e);
+            throw new IOException("interrupted while waiting for " + command.getFirst(), e);
         }
     }
 
     /**
-     * Has Maven fetch the libraries of a program that is no module of the build, unless their directory is there.
+     * Downloads the dependencies of a standalone program with Maven, unless the target directory already exists.
      *
-     * @param home    of this repository
-     * @param sources of the program, with its POM
+     * @param home repository root
+     * @param sources source directory containing the program's POM
      * @throws IOException if Maven fails
      */
     public static void fetchLibraries(Path home, Path sources, Path libraries) throws IOException {

@@ -6,47 +6,48 @@ import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
 
 /**
- * A prepared set: raw little-endian float32 rows and queries, and for each query the numbers of its nearest rows.
+ * Describes a prepared dataset: little-endian float32 base vectors and queries, and the ground-truth neighbours of
+ * each query.
  *
- * @param name       as the command knows it
- * @param dimension  components of a vector
- * @param metric     under cosine the vectors have length 1
- * @param rows       vectors to be found
- * @param queries    held-out vectors
- * @param directory  holds base.f32, queries.f32 and truth.i32
+ * @param name dataset name used on the command line
+ * @param dimension vector dimension
+ * @param metric distance metric; vectors are normalised for cosine
+ * @param rows number of base vectors
+ * @param queries number of held-out query vectors
+ * @param directory directory containing base.f32, queries.f32 and truth.i32
  */
 public record VectorSet(String name, int dimension, Metric metric, int rows, int queries, Path directory) {
-    /** True neighbours kept of each query. */
+    /** Number of ground-truth neighbours stored per query. */
     public static final int TRUTH = 10;
 
     /**
-     * Whether vectors have length 1 and inner products count; else Euclidean distances do.
+     * Returns true for cosine distance and false for Euclidean distance.
      *
-     * @throws GrapeException INVALID_CONFIGURATION for a set of inner products, which is neither
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} for a dot-product dataset
      */
     public boolean angular() {
         if (metric == Metric.DOT) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, name + " is a set for bench vectors alone");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "dataset " + name + " uses the dot metric, which only bench vectors supports");
         }
         return metric == Metric.COSINE;
     }
 
-    /** The rows. */
+    /** Returns the file of base vectors. */
     public Path baseFile() {
         return directory.resolve("base.f32");
     }
 
-    /** The queries. */
+    /** Returns the file of query vectors. */
     public Path queryFile() {
         return directory.resolve("queries.f32");
     }
 
-    /** {@link #TRUTH} row numbers a query, nearest first. */
+    /** Returns the ground-truth file, which holds {@link #TRUTH} row numbers per query, nearest first. */
     public Path truthFile() {
         return directory.resolve("truth.i32");
     }
 
-    /** Bytes of the rows as float32. */
+    /** Returns the size of the base vectors as float32, in bytes. */
     public long rawBytes() {
         return (long) rows * dimension * Float.BYTES;
     }

@@ -16,19 +16,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Prepares sets once; they stay in the work directory. */
+/** Prepares benchmark datasets and caches them in the work directory. */
 public final class VectorSets {
-    /** Names that {@link #prepare} knows. */
+    /** The real datasets supported by {@link #prepare}. */
     public static final List<String> NAMES = List.of("glove-100", "glove-100-dot", "minilm-384", "mnist-784");
 
-    /** Where the tool that embeds glosses leaves them, below the work directory. */
+    /** File of gloss embeddings, relative to the work directory. */
     public static final String GLOSSES = "glosses.f32";
 
     private static final String RANDOM = "random-";
     private static final int RANDOM_CENTRES = 1_000;
     private static final int QUERIES = 1_000;
 
-    /** Of fewer no graph is begun. */
+    /** No graph is built for fewer rows than this. */
     private static final int LEAST_ROWS = GraphConfig.of(1).firstRows();
 
     private static final int GLOVE_HELD_OUT = 10_000;
@@ -44,14 +44,14 @@ public final class VectorSets {
     }
 
     /**
-     * Returns the set, made from the source files if need be.
+     * Returns a dataset, preparing it from its source files if necessary.
      *
-     * @param data    where {@code bin/fetch-data} leaves its files
-     * @param work    where prepared sets and indexes are kept
-     * @param maximum most rows; the first of a fixed random order
-     * @throws GrapeException      INVALID_CONFIGURATION for an unknown name, or too few rows
-     * @throws NoSuchFileException naming what has to be fetched first
-     * @throws IOException         if files cannot be read or written
+     * @param data download directory of {@code bin/fetch-data}
+     * @param work directory for prepared datasets and indexes
+     * @param maximum maximum number of rows, taken from the start of a fixed random order
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the name is unknown or there are too few rows
+     * @throws NoSuchFileException if a source file is missing; the message names the command that creates it
+     * @throws IOException if files cannot be read or written
      */
     public static VectorSet prepare(String name, Path data, Path work, int maximum) throws IOException {
         return switch (name) {
@@ -69,14 +69,14 @@ public final class VectorSets {
                 if (!name.matches(RANDOM + "[1-9][0-9]{0,3}")) {
                     throw new GrapeException(
                             ErrorCode.INVALID_CONFIGURATION,
-                            name + " is none of " + NAMES + ", nor " + RANDOM + "DIMENSION");
+                            "unknown dataset " + name + "; expected one of " + NAMES + " or " + RANDOM + "DIMENSION");
                 }
                 yield random(name, Integer.parseInt(name.substring(RANDOM.length())), work, maximum);
             }
         };
     }
 
-    /** Points around a thousand centres, seeded: for machines without the real sets. */
+    /** Generates seeded Gaussian clusters around 1,000 centroids, for machines without the real datasets. */
     private static VectorSet random(String name, int dimension, Path work, int rows) throws IOException {
         SplittableRandom seeds = new SplittableRandom(SEED);
         float[][] centres = new float[RANDOM_CENTRES][dimension];
@@ -109,7 +109,7 @@ public final class VectorSets {
         try (VectorFile words = VectorFile.open(file)) {
             int[] order = shuffled(words.count());
             int rows = Math.min(maximum, words.count() - GLOVE_HELD_OUT);
-            // As they were trained the words have lengths that differ severalfold.
+            // The norms of raw GloVe vectors vary severalfold, so dot product and cosine rank them differently.
             Metric metric = name.endsWith("-dot") ? Metric.DOT : Metric.COSINE;
             VectorSet set = set(name, GLOVE_DIMENSION, metric, rows, work);
             Source queries = (row, into) -> words.vector(order[row], into);
@@ -146,7 +146,7 @@ public final class VectorSets {
     }
 
     private static VectorSet write(VectorSet set, Source base, Source queries) throws IOException {
-        // The truth is written last: where it is, the rest is whole.
+        // The ground truth is written last, so its presence implies that the other files are complete.
         if (!Files.exists(set.truthFile())) {
             Files.createDirectories(set.directory());
             writeRows(set, set.baseFile(), base, set.rows());

@@ -1,4 +1,4 @@
-/** The vector sets of the comparison as plain files that a contender of any language can map, with their true neighbours. */
+/** Benchmark datasets and their ground truth, stored as flat files that a driver in any language can memory-map. */
 @NullMarked
 package io.grape.benchmarks.vectors.data;
 

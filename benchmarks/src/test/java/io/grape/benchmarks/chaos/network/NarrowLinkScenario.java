@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node behind a narrow link is sent what it missed about once. Prints the figures of docs/adr/0102. */
+/**
+ * Checks that a node catching up over a slow link causes little retransmission. Prints the catch-up time and the
+ * traffic amplification.
+ */
 @Tag("slow")
 class NarrowLinkScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -31,7 +34,7 @@ class NarrowLinkScenario {
     private static final int POINTS = 10_000;
     private static final int BATCH = 10;
 
-    @ParameterizedTest(name = "by snapshots: {0}")
+    @ParameterizedTest(name = "snapshots: {0}")
     @ValueSource(booleans = {false, true})
     void whatANodeMissedCrossesItsLinkAboutOnce(boolean bySnapshots, @TempDir Path directory) throws IOException {
         System.out.print(Program.run(
@@ -61,17 +64,17 @@ class NarrowLinkScenario {
             double copies = (cluster.network().carriedBytes() - before) / ((double) POINTS * DIMENSION * Float.BYTES);
             System.out.printf(
                     Locale.ROOT,
-                    "caught up in %.1f s, %.2f bytes for each%n",
+                    "caught up in %.1f s, traffic amplification %.2f%n",
                     (System.nanoTime() - beginNs) / 1e9,
                     copies);
             String log = Files.readString(cluster.processes().log(BEHIND));
-            assertThat(log.contains("snapshot installed")).isEqualTo(bySnapshots);
+            assertThat(log.contains("Snapshot installed")).isEqualTo(bySnapshots);
             assertThat(copies).isBetween(1.0, 1.4);
         }
     }
 
     private static void fill(GrapeClient client, CollectionInfo points) {
-        // Blocks of zeros would not be sent.
+        // Use non-zero values, because all-zero blocks are not transferred.
         float[] vector = new float[DIMENSION];
         Arrays.fill(vector, 1);
         for (int first = 0; first < POINTS; first += BATCH) {

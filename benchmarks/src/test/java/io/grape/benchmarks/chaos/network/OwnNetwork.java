@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** For tests that need a {@link Network}; they are skipped where {@code bin/own-network} is refused. */
+/** Support for tests that need a {@link Network}. Skips the test if {@code bin/own-network} fails. */
 public final class OwnNetwork {
     private OwnNetwork() {}
 
-    /** Returns the command that runs a main class in a network namespace of its own. */
+    /** Returns a command that runs a main class in a private network namespace. */
     public static String[] command(Class<?> main, String... arguments) {
         String script = Path.of("../bin/own-network").toAbsolutePath().toString();
         try {

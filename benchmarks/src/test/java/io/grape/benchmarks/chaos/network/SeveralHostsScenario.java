@@ -24,7 +24,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What loopback hides, and that faults of the network do happen. Skipped where {@code bin/own-network} is refused. */
+/**
+ * Tests connectivity between separate hosts and verifies that network faults take effect. Skipped if
+ * {@code bin/own-network} fails.
+ */
 class SeveralHostsScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int REMOTE = 1;
@@ -41,11 +44,11 @@ class SeveralHostsScenario {
 
         assertThat(Files.readAllLines(directory.resolve("node-1/node.log")))
                 .filteredOn(line -> line.contains("failed to send"))
-                .as("lines about an interface that is down")
+                .as("send failures logged while the interface is down")
                 .hasSizeBetween(1, 30);
     }
 
-    /** In a network of its own: node 1 on another host, and node 2 inside this process. */
+    /** Runs in a private namespace, with node 1 on another host and node 2 embedded in this process. */
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
         ClusterSpec spec = new ClusterSpec(2, directory, GrapeCli.class.getName(), "none", ChaosCluster.SHORT_LIVED);
@@ -85,7 +88,7 @@ class SeveralHostsScenario {
 
     private static void awaitAnswer(ClusterWatch watch) {
         Await.until(
-                "an answer from the other host",
+                "a response from the remote node",
                 PATIENCE,
                 () -> watch.status(REMOTE).isPresent());
     }

@@ -18,6 +18,6 @@ class BrokenBuildTest {
 
     @Test
     void anUnknownDefectIsRefused() {
-        assertThatThrownBy(() -> BrokenBuild.of("none")).hasMessageContaining("no-force-before-ack");
+        assertThatThrownBy(() -> BrokenBuild.of("none")).hasMessageContaining("no-sync-before-ack");
     }
 }

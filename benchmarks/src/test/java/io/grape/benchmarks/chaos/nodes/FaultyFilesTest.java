@@ -62,7 +62,7 @@ class FaultyFilesTest {
         assertThat(UnforcedWrites.cutPower(unforced, true, random)).isZero();
     }
 
-    /** Chaos, seed 2304: zeros in its place are damage, which no power cut does. */
+    /** A zeroed header would be corruption, which a real power cut does not cause. */
     @Test
     void aHeaderThatWasWrittenAgainAndNotForcedIsTheOldOne() throws IOException {
         try (JournalFile journal = files.create(file)) {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A fault that does not happen lets every run hold. Skipped without the right to mount. */
+/**
+ * Verifies that disk faults take effect; otherwise chaos runs would pass trivially. Skipped without permission to
+ * mount.
+ */
 class SmallFileSystemTest {
     private Path data;
     private Path file;
@@ -27,7 +30,7 @@ class SmallFileSystemTest {
         Disks.bestIn(directory, Assumptions::abort);
         data = directory.resolve("data");
         disk = new SmallFileSystem(data);
-        file = Files.writeString(data.resolve("file"), "forced", CREATE_NEW, SYNC);
+        file = Files.writeString(data.resolve("file"), "synced", CREATE_NEW, SYNC);
     }
 
     @AfterEach
@@ -41,7 +44,7 @@ class SmallFileSystemTest {
 
         disk.cutPower();
 
-        assertThat(file).hasContent("forced");
+        assertThat(file).hasContent("synced");
     }
 
     @Test
@@ -59,10 +62,10 @@ class SmallFileSystemTest {
     void aDiskThatWasOutComesBackAsItWas() throws IOException {
         disk.takeOut();
         assertThat(data).isEmptyDirectory();
-        Files.writeString(file, "of the other disk");
+        Files.writeString(file, "replacement disk");
 
         disk.heal();
 
-        assertThat(file).hasContent("forced");
+        assertThat(file).hasContent("synced");
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xml.sax.InputSource;
 
-/** {@code -Dgrape.golden.write=true} writes the expected pictures anew, for people to look at. */
+/** Compares charts with golden files. Run with {@code -Dgrape.golden.write=true} to regenerate them for review. */
 class ChartTest {
     private static final Path GOLDEN = Path.of("src/test/resources/io/grape/benchmarks/report/chart");
 

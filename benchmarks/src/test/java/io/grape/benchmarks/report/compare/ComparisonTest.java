@@ -54,7 +54,7 @@ class ComparisonTest {
         Comparison comparison = Comparison.of(before, after);
 
         assertThat(printed(comparison))
-                .contains("| ours, p99 us | 10.00 | 20.00 | 2.00 | - | one round: noise not known |");
+                .contains("| ours, p99 us | 10.00 | 20.00 | 2.00 | - | single round: noise unknown |");
         assertThat(comparison.regressions(1.5)).isOne();
     }
 
@@ -76,7 +76,7 @@ class ComparisonTest {
 
         assertThat(printed(Comparison.of(before, after)))
                 .contains("| X.lookup shards=64, ns/op | 4.00 | 2.00 | 0.50 | 0.46-0.54 | better |")
-                .contains("| X.lookup shards=64, B/op | 8.00 | 8.00 | 1.00 | - | one round: noise not known |");
+                .contains("| X.lookup shards=64, B/op | 8.00 | 8.00 | 1.00 | - | single round: noise unknown |");
     }
 
     private static String jmh(double score, String rounds) {
@@ -93,7 +93,7 @@ class ComparisonTest {
         Path text = Files.writeString(directory.resolve("text.json"), "[1, 2]");
         Path other = Files.writeString(directory.resolve("other.json"), "{\"title\":\"t\",\"columns\":[],\"rows\":[]}");
 
-        assertThatThrownBy(() -> Comparison.of(result, text)).hasMessageContaining("text.json is not a result");
-        assertThatThrownBy(() -> Comparison.of(result, other)).hasMessageContaining("no figure in common");
+        assertThatThrownBy(() -> Comparison.of(result, text)).hasMessageContaining("text.json is not a benchmark result");
+        assertThatThrownBy(() -> Comparison.of(result, other)).hasMessageContaining("no measurements in common");
     }
 }

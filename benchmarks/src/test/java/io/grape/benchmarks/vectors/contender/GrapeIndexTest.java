@@ -19,7 +19,7 @@ class GrapeIndexTest {
         try (GrapeIndex index = new GrapeIndex(job)) {
             assertThatIOException()
                     .isThrownBy(() -> index.build(1))
-                    .withMessageContaining("100 of 100 rows are not linked");
+                    .withMessageContaining("100 of 100 rows are not indexed");
         }
     }
 }

@@ -23,7 +23,7 @@ class VectorSetsTest {
     @TempDir
     private Path directory;
 
-    /** A query that is among the rows finds itself, which would flatter every recall. */
+    /** A query that is also a base vector would match itself and inflate recall. */
     @Test
     void noQueryIsAmongTheRows() throws IOException {
         writeWords(11_000);
@@ -46,9 +46,9 @@ class VectorSetsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "sift, 1000, is none of",
-        "random-x, 1000, is none of",
-        "random-0, 1000, is none of",
+        "sift, 1000, unknown dataset",
+        "random-x, 1000, unknown dataset",
+        "random-0, 1000, unknown dataset",
         "random-8, 255, at least 256"
     })
     void aWrongNameOrTooFewRowsAreNotReportedAsADefect(String name, int rows, String text) {
@@ -57,7 +57,7 @@ class VectorSetsTest {
                 .hasMessageContaining(text);
     }
 
-    /** The first component of each is its number. */
+    /** Writes word vectors whose first element is the word's index. */
     private void writeWords(int count) throws IOException {
         List<String> labels =
                 IntStream.range(0, count).mapToObj(Integer::toString).toList();

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Asks the running nodes of a cluster how they are, and waits until they are as wanted. One thread.
+ * Polls the nodes of a {@link LocalCluster} and waits for conditions such as leader election or convergence. Not
+ * thread-safe.
  */
 public final class ClusterWatch {
     private static final int METADATA = 0;
@@ -28,8 +29,8 @@ public final class ClusterWatch {
     private final GrapeClient client;
 
     /**
-     * @param cluster whose processes are asked
-     * @param client  connected to it; stays open
+     * @param cluster cluster to monitor
+     * @param client client connected to the cluster; not closed by this class
      */
     public ClusterWatch(LocalCluster cluster, GrapeClient client) {
         this.cluster = cluster;
@@ -37,10 +38,11 @@ public final class ClusterWatch {
     }
 
     /**
-     * Connects to a cluster whose processes have just been started.
+     * Connects to a cluster, retrying while its nodes start.
      *
-     * @param requestTimeout how long the client tries each request
-     * @throws GrapeException TIMED_OUT, or IO_FAILURE with the end of the log of a node that did not come up
+     * @param requestTimeout request timeout of the returned client
+     * @throws GrapeException with {@code TIMED_OUT}, or with {@code IO_FAILURE} and the node's last log lines if a
+     *     node exited
      */
     public static GrapeClient connect(LocalCluster cluster, Duration timeout, Duration requestTimeout) {
         ClientConfig config = ClientConfig.builder()
@@ -61,12 +63,15 @@ public final class ClusterWatch {
         }
     }
 
-    /** Returns what a node says of itself, or nothing if it does not run or does not answer within a second. */
+    /**
+     * Returns a node's status in the metadata group, or empty if the node is down or does not respond within a
+     * second.
+     */
     public Optional<NodeStatus> status(int nodeId) {
         return status(nodeId, METADATA);
     }
 
-    /** Returns what a node says of one of its groups, or nothing if it does not run or does not answer within a second. */
+    /** Returns a node's status in a group, or empty if the node is down or does not respond within a second. */
     public Optional<NodeStatus> status(int nodeId, int groupId) {
         if (!cluster.isRunning(nodeId)) {
             return Optional.empty();
@@ -82,7 +87,10 @@ public final class ClusterWatch {
         }
     }
 
-    /** Waits until a running node says that it leads group 0, and returns what the one of the highest term says. */
+    /**
+     * Waits for a metadata group leader and returns its status. If several nodes claim leadership, the highest term
+     * wins.
+     */
     public NodeStatus awaitLeader(Duration timeout) {
         AtomicReference<NodeStatus> leader = new AtomicReference<>();
         Await.until("a leader", timeout, () -> {
@@ -97,10 +105,10 @@ public final class ClusterWatch {
     }
 
     /**
-     * Waits until every node of the cluster runs, answers, and has applied all of each group.
+     * Waits until every node has applied the entire log of every group.
      *
-     * @return number of groups, group 0 among them
-     * @throws GrapeException INTERNAL if their state differs at the same index: replicas have diverged
+     * @return the number of groups, including the metadata group
+     * @throws GrapeException with {@code INTERNAL} if replicas have different state hashes at the same index
      */
     public int awaitSameState(Duration timeout) {
         List<Integer> groups = client.groupIds();
@@ -111,20 +119,20 @@ public final class ClusterWatch {
 
     private void awaitSameState(int groupId, Duration timeout) {
         AtomicReference<List<NodeStatus>> last = new AtomicReference<>(List.of());
-        Await.until("all nodes at one applied index of group " + groupId, timeout, () -> {
+        Await.until("all replicas of group " + groupId + " to converge", timeout, () -> {
             List<NodeStatus> statuses = statuses(groupId);
             last.set(statuses);
             return statuses.size() == cluster.nodeIds().size() && isAtOneIndex(statuses);
         });
         List<NodeStatus> statuses = last.get();
         if (statuses.stream().mapToLong(NodeStatus::stateHash).distinct().count() != 1) {
-            throw new GrapeException(ErrorCode.INTERNAL, "replicas differ at the same applied index: " + statuses);
+            throw new GrapeException(ErrorCode.INTERNAL, "replicas have diverged at the same applied index: " + statuses);
         }
     }
 
     /**
-     * Whether replicas have applied the same, and that is everything. After an outage of all of them they agree on what their checkpoints hold until
-     * one leads and has committed the rest.
+     * Returns whether all replicas have applied the leader's entire log. Equal applied indexes are not sufficient:
+     * after a full restart, replicas stay at their checkpoints until a new leader commits the remaining entries.
      */
     static boolean isAtOneIndex(List<NodeStatus> replicas) {
         long applied = replicas.getFirst().appliedIndex();

@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * Conducts the demo: start, load, search, kill the leader, read back, figures.
+ * Runs the demo: starts a cluster, loads vectors, searches, kills the leader, verifies acknowledged writes and prints
+ * the results.
  *
- * <p>One thread, once. Every step that proves something says so or names what does not hold; {@link #run} returns
- * whether all held.
+ * <p>Each check prints its outcome, and {@link #run} returns whether all passed. Single-use and not thread-safe.
  */
 public final class Demo {
     private static final String WORDS = "words";
@@ -50,7 +50,7 @@ public final class Demo {
     private final DemoOutput out;
     private boolean allHeld = true;
 
-    /** @param writer where everything is printed */
+    /** @param writer receives the demo's output */
     public Demo(DemoSettings settings, PrintWriter writer) {
         this.settings = settings;
         this.out = new DemoOutput(writer, settings.terminal());
@@ -59,8 +59,8 @@ public final class Demo {
     /**
      * Runs all steps.
      *
-     * @return whether everything that was to be proved holds
-     * @throws IOException if a file cannot be read or written, or a process cannot be started
+     * @return whether every check passed
+     * @throws IOException if file I/O fails or a node process cannot be started
      */
     public boolean run() throws IOException {
         ClusterSpec spec = new ClusterSpec(
@@ -76,7 +76,7 @@ public final class Demo {
                 remove(settings.directory());
             } else {
                 out.line("");
-                out.line("data and logs of the nodes: %s", settings.directory());
+                out.line("Node data and logs are in %s", settings.directory());
             }
         }
         return allHeld;
@@ -97,31 +97,31 @@ public final class Demo {
         }
     }
 
-    /** Runs when the process is told to end in the middle: whoever interrupts a demo does not want its files. */
+    /** Stops the cluster and deletes its files when the demo is interrupted. */
     private void abandon(LocalCluster cluster) {
         cluster.close();
         try {
             remove(settings.directory());
         } catch (IOException | UncheckedIOException left) {
-            out.line("could not remove %s: %s", settings.directory(), left);
+            out.line("Could not delete %s: %s", settings.directory(), left);
         }
     }
 
     private void showStart(LocalCluster cluster, ClusterWatch watch, long startNs) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             out.line(
-                    "node %d  %-15s  process %d  data %s",
+                    "node %d  %-15s  pid %d  data %s",
                     nodeId, cluster.endpoint(nodeId), cluster.pid(nodeId), cluster.dataDirectory(nodeId));
         }
         NodeStatus leader = watch.awaitLeader(PATIENCE);
         out.line(
-                "node %d leads in term %d, %,d ms after the start",
+                "Node %d was elected leader (term %d) %,d ms after startup",
                 leader.nodeId(), leader.term(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
     private void steps(LocalCluster cluster, ClusterWatch watch, GrapeClient client, WordVectors words)
             throws IOException {
-        out.step(2, "Load word vectors through the cluster");
+        out.step(2, "Load word vectors");
         CollectionInfo collection = client.createCollection(WORDS, words.dimension(), Metric.COSINE);
         Ingest.Result ingest = new Ingest(client, words).load(collection, out.progress("loaded", words.count()));
         out.line(
@@ -134,21 +134,21 @@ public final class Demo {
         Histogram linearizable = timing.measure(TIMED_SEARCHES, K, Consistency.LINEARIZABLE);
         Histogram local = timing.measure(TIMED_SEARCHES, K, Consistency.LOCAL);
 
-        out.step(4, "Kill the leader while writes are going on");
+        out.step(4, "Kill the leader under write load");
         CollectionInfo failover = client.createCollection(FAILOVER, words.dimension(), Metric.COSINE);
         FailoverShow.Result survived;
         try (WriteStream stream = new WriteStream(client, failover, words, WRITES_PER_SECOND)) {
             survived = new FailoverShow(cluster, watch, out).run(stream, failover);
         }
 
-        out.step(5, "Read every acknowledged write back from each node");
+        out.step(5, "Verify every acknowledged write on every node");
         readBack(cluster, client, words, collection, ingest.acknowledged());
         readBack(cluster, client, words, failover, survived.acknowledged());
         if (allHeld) {
-            out.line("No acknowledged write is lost.");
+            out.line("No acknowledged writes were lost.");
         }
 
-        out.step(6, "Figures");
+        out.step(6, "Results");
         String syncPolicy = watch.awaitLeader(PATIENCE).syncPolicy();
         new Report(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, survived).print(out);
     }
@@ -173,14 +173,14 @@ public final class Demo {
         }
         if (check.differences().isEmpty()) {
             out.line(
-                    "%d exact searches for the %d nearest equal a float64 computation over the same vectors (%d near-ties)",
+                    "%d exact top-%d searches match a float64 brute-force reference (%d near-ties)",
                     check.queries(), K, check.ties());
             out.line(
-                    "the same searches through the graph, as they are by default, find %,d of these %,d neighbours",
+                    "Approximate search (the default) found %,d of the %,d true nearest neighbours",
                     foundByDefault, CHECKED_SEARCHES * K);
         } else {
             allHeld = false;
-            out.line("NEIGHBOURS DIFFER from an exact float64 computation over the same vectors:");
+            out.line("FAILED: exact search results differ from the float64 brute-force reference:");
             check.differences().forEach(difference -> out.line("  %s", difference));
         }
         BufferedReader typed = settings.promptFrom();
@@ -208,12 +208,12 @@ public final class Demo {
             ReadBack.Result result = new ReadBack(words).check(client.node(nodeId), collection, ids);
             if (result.isComplete()) {
                 out.line(
-                        "node %d, '%s': %,d acknowledged ids, all there, vectors and payloads equal",
+                        "node %d, '%s': all %,d points present with matching vectors and payloads",
                         nodeId, collection.name(), result.checked());
             } else {
                 allHeld = false;
                 out.line(
-                        "node %d, '%s': LOST %s; DIFFERENT %s",
+                        "node %d, '%s': FAILED: missing ids %s, mismatched ids %s",
                         nodeId, collection.name(), result.absent(), result.wrong());
             }
         }
@@ -222,14 +222,14 @@ public final class Demo {
     private void sayHowToTalkTo(LocalCluster cluster) {
         String endpoints = String.join(",", cluster.endpoints());
         out.line("");
-        out.line("The cluster is left running:");
+        out.line("The cluster is still running. Try:");
         out.line("  ./grape status --endpoints %s", endpoints);
         out.line("  ./grape search --endpoints %s --collection %s --id 42", endpoints, WORDS);
         StringBuilder pids = new StringBuilder();
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             pids.append(' ').append(cluster.pid(nodeId));
         }
-        out.line("  kill%s      ends it", pids);
+        out.line("  kill%s      # stops the cluster", pids);
     }
 
     private static void remove(Path directory) throws IOException {

@@ -3,7 +3,7 @@ package io.grape.cli.demo;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** How the demo prints: numbered steps with indented lines. One thread. */
+/** Formats the demo's output as numbered steps with indented lines. Not thread-safe. */
 final class DemoOutput {
     private final PrintWriter writer;
     private final boolean terminal;

@@ -5,16 +5,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the demo is asked to do.
+ * Settings for a demo run.
  *
- * @param nodes      number of processes
- * @param wordFile   vector file to load
- * @param directory  holds the cluster's files; removed after a demo that went well, unless kept
+ * @param nodes number of node processes
+ * @param wordFile vector file to load
+ * @param directory directory for node data and logs; deleted after a successful run unless the cluster is kept
+ *     running
  * @param syncPolicy force, async or none
- * @param mainClass  program of the node processes
- * @param keep       leave the cluster running
- * @param terminal   the output is a terminal: progress may redraw itself
- * @param promptFrom where typed words come from; null for no prompt
+ * @param mainClass main class of the node processes
+ * @param keep whether to leave the cluster running
+ * @param terminal whether output goes to a terminal, which allows progress bars to redraw
+ * @param promptFrom input for the interactive prompt, or null to skip it
  */
 public record DemoSettings(
         int nodes,

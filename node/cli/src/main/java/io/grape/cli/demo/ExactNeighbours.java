@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The nearest words by cosine, computed in float64 over the very float32 vectors that were loaded: the judge of the
- * cluster's answers. Deliberately simple and slow. Any thread.
+ * Brute-force cosine search over the loaded float32 vectors, computed in float64. Provides the ground truth for the
+ * cluster's search results, so it favours simplicity over speed. Thread-safe.
  */
 public final class ExactNeighbours {
     private final WordVectors words;
     private final double[] norms;
 
-    /** A word and its cosine with the query. */
+    /** A word id and its cosine similarity to the query. */
     public record Neighbour(int id, double cosine) {}
 
-    /** @param words what is searched */
+    /** @param words vectors to search */
     public ExactNeighbours(WordVectors words) {
         this.words = words;
         this.norms = new double[words.count()];
@@ -25,12 +25,14 @@ public final class ExactNeighbours {
         }
     }
 
-    /** Returns the cosine of two words. */
+    /** Returns the cosine similarity of two words. */
     public double cosine(int left, int right) {
         return dot(words.vector(left), words.vector(right)) / (norms[left] * norms[right]);
     }
 
-    /** Returns the k nearest words to a word, itself included, nearest first; equal cosines by ascending id. */
+    /**
+     * Returns the {@code k} words nearest to a word, including itself, best first. Ties are ordered by ascending id.
+     */
     public List<Neighbour> nearest(int id, int k) {
         Comparator<Neighbour> worstFirst =
                 Comparator.comparingDouble(Neighbour::cosine).thenComparing(Neighbour::id, Comparator.reverseOrder());

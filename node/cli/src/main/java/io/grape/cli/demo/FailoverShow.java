@@ -10,10 +10,11 @@ import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Kills the leader under a stream of writes, sees who leads next, and brings the dead node back. One thread.
+ * Demo step that kills the leader under write load, waits for a new leader and restarts the killed node. Not
+ * thread-safe.
  */
 final class FailoverShow {
-    /** Acknowledgements to see before the kill and again after it, so that the gap lies between steady writes. */
+    /** Writes to wait for before and after the kill, so that the gap is measured between periods of steady load. */
     private static final int STEADY_WRITES = 500;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -23,11 +24,11 @@ final class FailoverShow {
     private final DemoOutput out;
 
     /**
-     * What came of it.
+     * Result of the failover step.
      *
-     * @param acknowledged ids that were acknowledged, before, while and after the leader was dead
-     * @param unknown      writes that ended without an acknowledgement
-     * @param gapNs        longest time between two acknowledgements after the kill
+     * @param acknowledged ids acknowledged before, during and after the failover
+     * @param unknown number of writes with an unknown outcome
+     * @param gapNs longest interval between consecutive acknowledgements after the kill
      */
     record Result(BitSet acknowledged, long unknown, long gapNs) {}
 
@@ -37,7 +38,7 @@ final class FailoverShow {
         this.out = out;
     }
 
-    /** Runs the show; {@code stream} must not have been started and writes to {@code collection}. */
+    /** Runs the step. {@code stream} must write to {@code collection} and must not have been started. */
     Result run(WriteStream stream, CollectionInfo collection) throws IOException {
         stream.start();
         awaitWrites(stream, STEADY_WRITES);
@@ -47,30 +48,29 @@ final class FailoverShow {
         cluster.kill(old.nodeId());
         long killedNs = System.nanoTime();
         out.line(
-                "SIGKILL to node %d (process %d), the leader, after %,d acknowledged writes to '%s'",
+                "Killed the leader, node %d (pid %d), with SIGKILL after %,d acknowledged writes to '%s'",
                 old.nodeId(), old.processId(), before, collection.name());
 
         if (cluster.size() == 1) {
-            out.line("it has no peers: writes wait until it is back");
+            out.line("This is the only node, so writes wait until it restarts");
             cluster.start(old.nodeId());
         }
         NodeStatus next = watch.awaitLeader(PATIENCE);
         awaitWrites(stream, stream.acknowledgedCount() + STEADY_WRITES);
         long gapNs = stream.longestGapNs();
         out.line(
-                "node %d leads in term %d; longest time between two acknowledged writes: %d ms",
+                "Node %d is the new leader (term %d); longest gap between acknowledged writes: %d ms",
                 next.nodeId(), next.term(), TimeUnit.NANOSECONDS.toMillis(gapNs));
 
         if (!cluster.isRunning(old.nodeId())) {
             cluster.start(old.nodeId());
-            out.line("node %d restarts on the data that it left", old.nodeId());
+            out.line("Restarting node %d from its data directory", old.nodeId());
         }
         awaitWrites(stream, stream.acknowledgedCount() + STEADY_WRITES);
         BitSet acknowledged = stream.stop();
         int groups = watch.awaitSameState(PATIENCE);
         out.line(
-                "node %d has caught up %,d ms after the kill: applied index and state hash of all %d groups are equal on "
-                        + "every node",
+                "Node %d caught up %,d ms after the kill; " + "applied indexes and state hashes match in all %d groups",
                 old.nodeId(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs), groups);
         return new Result(acknowledged, stream.unknownCount(), gapNs);
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads all words into a collection: id = row, payload = the word. One thread.
+ * Loads word vectors into a collection, using the row number as the id and the word as the payload. Not thread-safe.
  */
 public final class Ingest {
     private static final int BATCH_POINTS = 256;
@@ -20,21 +20,21 @@ public final class Ingest {
     private final WordVectors words;
 
     /**
-     * What a load did.
+     * Result of a load.
      *
-     * @param acknowledged ids that the cluster said are committed
-     * @param elapsedNs    from the first point to the last answer
+     * @param acknowledged ids that the cluster acknowledged
+     * @param elapsedNs time from the first write to the last response
      */
     public record Result(BitSet acknowledged, long elapsedNs) {
-        /** Returns committed points for each second. */
+        /** Returns the throughput in acknowledged points per second. */
         public double pointsPerSecond() {
             return acknowledged.cardinality() * 1e9 / elapsedNs;
         }
     }
 
     /**
-     * @param client writes; stays open
-     * @param words  what is loaded
+     * @param client client used for writes; not closed by this class
+     * @param words vectors to load
      */
     public Ingest(GrapeClient client, WordVectors words) {
         this.client = client;
@@ -42,9 +42,9 @@ public final class Ingest {
     }
 
     /**
-     * Loads every word and waits for the last answer.
+     * Writes every word and waits for all responses.
      *
-     * @throws GrapeException the first refusal, if there was one
+     * @throws GrapeException the first failure, if any batch failed
      */
     Result load(CollectionInfo collection, Progress progress) {
         Acknowledged acknowledged = new Acknowledged();
@@ -66,7 +66,7 @@ public final class Ingest {
         return new Result(acknowledged.ids(), elapsedNs);
     }
 
-    /** Hears on the client's polling thread; read by the loading thread. */
+    /** Records acknowledgements. Updated by the client's polling thread and read by the loading thread. */
     private static final class Acknowledged implements BatchIngestor.Listener {
         private final BitSet ids = new BitSet();
         private final AtomicReference<@Nullable GrapeException> failure = new AtomicReference<>();

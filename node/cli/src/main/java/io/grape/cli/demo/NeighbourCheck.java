@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Compares the cluster's neighbours with {@link ExactNeighbours}, rank by rank.
+ * Compares search results with {@link ExactNeighbours}, rank by rank.
  *
- * <p>A rank agrees if the ids are equal, or if the two cosines in float64 differ by at most {@value #TIE}: a float32
- * kernel cannot tell those apart. Such ties are counted and reported. Not thread-safe.
+ * <p>A rank matches if the ids are equal, or if the float64 similarities differ by at most {@value #TIE}, which
+ * float32 arithmetic cannot resolve. Such ties are counted separately. Not thread-safe.
  */
 public final class NeighbourCheck {
-    /** Cosines nearer than this are a tie; a float32 sum of 100 products is good to about 1e-6. */
+    /** Similarities within this tolerance are tied. A float32 sum of 100 products is accurate to about 1e-6. */
     static final double TIE = 2e-6;
 
     private final ExactNeighbours exact;
@@ -24,25 +24,25 @@ public final class NeighbourCheck {
     private int queries;
     private int ties;
 
-    /** @param words what was loaded */
+    /** @param words vectors that were loaded into the cluster */
     public NeighbourCheck(WordVectors words) {
         this.words = words;
         this.exact = new ExactNeighbours(words);
     }
 
-    /** Compares the answer to the search for the {@code k} nearest to a word. */
+    /** Compares the hits of a top-{@code k} search for a word with the ground truth. */
     public void compare(int id, int k, List<SearchHit> hits) {
         queries++;
         List<Neighbour> expected = exact.nearest(id, k);
         if (hits.size() != expected.size()) {
-            differences.add(words.word(id) + ": " + hits.size() + " neighbours instead of " + expected.size());
+            differences.add(words.word(id) + ": expected " + expected.size() + " neighbours, got " + hits.size());
             return;
         }
         for (int rank = 0; rank < expected.size(); rank++) {
             compareRank(id, rank, expected.get(rank), hits.get(rank));
         }
         if (hits.stream().mapToLong(SearchHit::id).distinct().count() != hits.size()) {
-            differences.add(words.word(id) + ": a neighbour came twice");
+            differences.add(words.word(id) + ": duplicate neighbour");
         }
     }
 
@@ -59,7 +59,7 @@ public final class NeighbourCheck {
         }
         differences.add(String.format(
                 Locale.ROOT,
-                "%s, rank %d: id %d with %.7f instead of id %d (%s) with %.7f",
+                "%s, rank %d: got id %d with score %.7f, expected id %d (%s) with score %.7f",
                 words.word(id),
                 rank + 1,
                 hit.id(),
@@ -69,7 +69,7 @@ public final class NeighbourCheck {
                 expected.cosine()));
     }
 
-    /** Returns how many points two answers have in common. */
+    /** Returns the number of ids that appear in both result lists. */
     public static int common(List<SearchHit> one, List<SearchHit> other) {
         Set<Long> ids = one.stream().map(SearchHit::id).collect(Collectors.toSet());
         return (int) other.stream().filter(hit -> ids.contains(hit.id())).count();
@@ -80,12 +80,12 @@ public final class NeighbourCheck {
         return queries;
     }
 
-    /** Returns the ranks at which two words stood in the other order because float32 cannot tell them apart. */
+    /** Returns the number of ranks where the ids differed but the similarities were tied. */
     public int ties() {
         return ties;
     }
 
-    /** Returns what differs, one sentence each. */
+    /** Returns a description of each mismatch. */
     public List<String> differences() {
         return List.copyOf(differences);
     }

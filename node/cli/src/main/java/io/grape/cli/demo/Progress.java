@@ -3,11 +3,7 @@ package io.grape.cli.demo;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/**
- * Shows how far a task is: a bar that redraws itself on a terminal, else a line at every quarter.
- *
- * <p>One thread calls {@link #update}; the total does not change.
- */
+/** Displays progress as a redrawn bar on a terminal, or as one line per 25% otherwise. Not thread-safe. */
 final class Progress {
     private static final int BAR_LENGTH = 40;
     private static final int PLAIN_STEPS = 4;
@@ -25,7 +21,7 @@ final class Progress {
         this.terminal = terminal;
     }
 
-    /** Shows {@code done} of the total, if that would look different from what is shown. */
+    /** Reports {@code done} completed units. Prints only when progress reaches a new step. */
     void update(long done) {
         int steps = terminal ? BAR_LENGTH : PLAIN_STEPS;
         int step = (int) (done * steps / total);

@@ -4,7 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Asks for words until an empty line or the end of the input. One thread. */
+/** Reads search words interactively until a blank line or the end of input. Not thread-safe. */
 final class Prompt {
     private final BufferedReader in;
     private final DemoOutput out;
@@ -14,9 +14,9 @@ final class Prompt {
         this.out = out;
     }
 
-    /** Hands each word to {@code search}. */
+    /** Passes the id of each entered word to {@code search}. */
     void run(WordVectors words, Consumer<Integer> search) throws IOException {
-        out.line("Type a word; an empty line goes on with the demo.");
+        out.line("Type a word to find similar words, or press Enter to continue.");
         while (true) {
             String line = in.readLine();
             if (line == null || line.isBlank()) {
@@ -25,7 +25,7 @@ final class Prompt {
             words.id(line)
                     .ifPresentOrElse(
                             search::accept,
-                            () -> out.line("'%s' is not among the %,d words", line.strip(), words.count()));
+                            () -> out.line("'%s' is not in the %,d-word vocabulary", line.strip(), words.count()));
         }
     }
 }

@@ -9,10 +9,10 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Reads acknowledged ids back from one node, locally, and compares vector and payload with what was written.
+ * Verifies acknowledged writes by reading them from one node's local replicas and comparing vectors and payloads.
  *
- * <p>What is expected of id {@code i} is word {@code i % count}, as {@link Ingest} and {@link WriteStream} write it.
- * One thread.
+ * <p>Point {@code i} must contain word {@code i % count}, as written by {@link Ingest} and {@link WriteStream}. Not
+ * thread-safe.
  */
 public final class ReadBack {
     private static final int IDS_AT_ONCE = 200;
@@ -20,20 +20,20 @@ public final class ReadBack {
     private final WordVectors words;
 
     /**
-     * What one node holds of what was acknowledged.
+     * Verification result for one node.
      *
-     * @param checked ids that were asked for
-     * @param absent  ids that the node does not hold
-     * @param wrong   ids that it holds with another vector or payload
+     * @param checked number of ids read
+     * @param absent ids that were not found
+     * @param wrong ids whose vector or payload differs from what was written
      */
     public record Result(int checked, List<Long> absent, List<Long> wrong) {
-        /** Returns whether every id was there as it was written. */
+        /** Returns whether every point was found with the expected content. */
         public boolean isComplete() {
             return absent.isEmpty() && wrong.isEmpty();
         }
     }
 
-    /** @param words what was written */
+    /** @param words vectors that were written */
     public ReadBack(WordVectors words) {
         this.words = words;
     }

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** The figures of one run, and how they are printed. */
+/** Measurements from a demo run, printed as the final summary. */
 record Report(
         int nodes,
         String syncPolicy,
@@ -14,10 +14,10 @@ record Report(
         Histogram local,
         FailoverShow.Result failover) {
     void print(DemoOutput out) {
-        out.line("nodes                 %d on loopback, all on this machine", nodes);
+        out.line("nodes                 %d local processes", nodes);
         out.line("sync policy           %s: %s", syncPolicy, meaning(syncPolicy));
         out.line(
-                "ingestion             %,.0f points/s (%,d points of %d components in %,d ms)",
+                "ingestion             %,.0f points/s (%,d points, %d dimensions, %,d ms)",
                 ingest.pointsPerSecond(),
                 ingest.acknowledged().cardinality(),
                 dimension,
@@ -25,7 +25,7 @@ record Report(
         out.line("search, linearizable  %s", percentiles(linearizable));
         out.line("search, local         %s", percentiles(local));
         out.line(
-                "failover              %d ms between two acknowledged writes; %,d acknowledged, %,d of unknown outcome",
+                "failover              %d ms longest write gap (%,d acknowledged, %,d with unknown outcome)",
                 TimeUnit.NANOSECONDS.toMillis(failover.gapNs()),
                 failover.acknowledged().cardinality(),
                 failover.unknown());
@@ -34,7 +34,7 @@ record Report(
     private static String percentiles(Histogram histogram) {
         return String.format(
                 Locale.ROOT,
-                "p50 %.2f ms, p99 %.2f ms, p99.9 %.2f ms (%,d searches, one at a time)",
+                "p50 %.2f ms, p99 %.2f ms, p99.9 %.2f ms (%,d sequential searches)",
                 histogram.getValueAtPercentile(50) / 1e6,
                 histogram.getValueAtPercentile(99) / 1e6,
                 histogram.getValueAtPercentile(99.9) / 1e6,
@@ -43,10 +43,10 @@ record Report(
 
     private static String meaning(String policy) {
         return switch (policy) {
-            case "force" -> "a write is acknowledged once a majority has forced it to disk";
-            case "async" -> "a write is acknowledged before it is forced; a power cut may lose the last milliseconds";
-            case "none" -> "writes stay in the page cache until the system writes them";
-            default -> "as the nodes named it";
+            case "force" -> "writes are acknowledged after fsync on a majority of replicas";
+            case "async" -> "writes are acknowledged before fsync; a power failure can lose the most recent ones";
+            case "none" -> "no fsync; writes stay in the page cache until the OS flushes them";
+            default -> "unrecognized policy";
         };
     }
 }

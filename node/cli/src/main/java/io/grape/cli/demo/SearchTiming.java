@@ -7,9 +7,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/**
- * Times searches one at a time, as a caller sees them, into a histogram of nanoseconds. One thread.
- */
+/** Measures the client-side latency of sequential searches. Not thread-safe. */
 final class SearchTiming {
     private static final int WARM_UP = 200;
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -25,7 +23,7 @@ final class SearchTiming {
         this.words = words;
     }
 
-    /** Searches for the k nearest to {@code searches} words drawn by a fixed seed. */
+    /** Runs top-{@code k} searches for words chosen with a fixed seed and returns the latencies in nanoseconds. */
     Histogram measure(int searches, int k, Consistency consistency) {
         SplittableRandom random = new SplittableRandom(SEED);
         Histogram histogram = new Histogram(TimeUnit.MINUTES.toNanos(1), SIGNIFICANT_DIGITS);

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Words and their vectors in memory. A word's id is its row: 0 is the most frequent.
+ * In-memory word embeddings. A word's id is its row number, and rows are ordered from most to least frequent.
  *
- * <p>Immutable; any thread. Needs {@code 4 * count * dimension} bytes of heap.
+ * <p>Immutable and thread-safe. Uses about {@code 4 * count * dimension} bytes of heap.
  */
 public final class WordVectors {
     private final String[] words;
@@ -29,11 +29,12 @@ public final class WordVectors {
     }
 
     /**
-     * Reads a vector file.
+     * Loads a vector file.
      *
-     * @param limit at most so many words, the first of the file
-     * @throws IOException if it cannot be read
-     * @throws io.grape.codecs.GrapeException DATA_CORRUPT or DATA_FORMAT_UNSUPPORTED
+     * @param limit maximum number of words to read from the start of the file
+     * @throws IOException if the file cannot be read
+     * @throws io.grape.codecs.GrapeException with {@code DATA_CORRUPT} or {@code DATA_FORMAT_UNSUPPORTED} if the file
+     *     is invalid
      */
     public static WordVectors load(Path path, int limit) throws IOException {
         try (VectorFile file = VectorFile.open(path)) {
@@ -53,27 +54,27 @@ public final class WordVectors {
         return words.length;
     }
 
-    /** Returns the components of each vector. */
+    /** Returns the vector dimension. */
     public int dimension() {
         return rows[0].length;
     }
 
-    /** Returns the word of an id. */
+    /** Returns the word with the given id. */
     public String word(int id) {
         return words[id];
     }
 
-    /** Returns the word of an id as its point carries it. */
+    /** Returns the point payload for an id: the word encoded as UTF-8. */
     public byte[] payload(int id) {
         return words[id].getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns the vector of an id; the caller must not change it. */
+    /** Returns the vector with the given id. The caller must not modify it. */
     public float[] vector(int id) {
         return rows[id];
     }
 
-    /** Returns the id of a word in any case, or nothing. */
+    /** Returns the id of a word, ignoring case, or empty if it is not in the vocabulary. */
     public OptionalInt id(String word) {
         Integer id = idOf.get(word.strip().toLowerCase(Locale.ROOT));
         return id == null ? OptionalInt.empty() : OptionalInt.of(id);

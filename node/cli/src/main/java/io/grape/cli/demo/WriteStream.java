@@ -13,12 +13,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes single points at a steady rate from a thread of its own until it is stopped, and remembers exactly which ids
- * were acknowledged, and when.
+ * Writes single points at a fixed rate on a background thread and records which ids were acknowledged.
  *
- * <p>Ids are 0, 1, 2 ...; the vector and payload of an id are those of word {@code id % count}, so that whoever reads
- * it back knows what must be there. An id whose outcome is unknown is not acknowledged and not written again. The
- * controlling methods belong to one thread; acknowledgements come on the client's polling thread.
+ * <p>Ids are sequential from 0. Each point contains word {@code id % count}, so its content can be verified later. A
+ * write with an unknown outcome is neither counted as acknowledged nor retried.
+ *
+ * <p>Call the public methods from one thread. Acknowledgements arrive on the client's polling thread.
  */
 public final class WriteStream implements AutoCloseable {
     private static final int MOST_IN_FLIGHT = 32;
@@ -35,10 +35,10 @@ public final class WriteStream implements AutoCloseable {
     private volatile @Nullable RuntimeException defect;
 
     /**
-     * @param client          writes; stays open
-     * @param collection      of the words' dimension
-     * @param words           what is written
-     * @param writesPerSecond rate that is aimed at
+     * @param client client used for writes; not closed by this class
+     * @param collection destination, with the same dimension as the word vectors
+     * @param words vectors to write
+     * @param writesPerSecond target write rate
      */
     public WriteStream(GrapeClient client, CollectionInfo collection, WordVectors words, int writesPerSecond) {
         this.client = client;
@@ -47,7 +47,7 @@ public final class WriteStream implements AutoCloseable {
         this.intervalNs = TimeUnit.SECONDS.toNanos(1) / writesPerSecond;
     }
 
-    /** Begins to write. */
+    /** Starts the writer thread. */
     public void start() {
         writer.start();
     }
@@ -57,28 +57,28 @@ public final class WriteStream implements AutoCloseable {
         return ledger.count();
     }
 
-    /** Forgets the gaps so far: {@link #longestGapNs} speaks of what comes after this call. */
+    /** Resets {@link #longestGapNs} to zero. */
     public void markNow() {
         ledger.mark();
     }
 
-    /** Returns the longest time between two acknowledgements of which the later one came after the mark. */
+    /** Returns the longest interval between consecutive acknowledgements that ended after the last reset. */
     public long longestGapNs() {
         return ledger.longestGapNs();
     }
 
-    /** Stops writing, waits for every outcome, and returns the acknowledged ids. */
+    /** Stops writing, waits for in-flight writes and returns the acknowledged ids. */
     public BitSet stop() {
         stopped = true;
         try {
             if (!writer.join(STOP_TIMEOUT)
                     || !places.tryAcquire(MOST_IN_FLIGHT, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new GrapeException(ErrorCode.TIMED_OUT, "the write stream did not come to rest");
+                throw new GrapeException(ErrorCode.TIMED_OUT, "in-flight writes did not complete within " + STOP_TIMEOUT.toSeconds() + " s");
             }
             places.release(MOST_IN_FLIGHT);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while writes came to rest", interrupted);
+            throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for in-flight writes", interrupted);
         }
         RuntimeException failed = defect;
         if (failed != null) {
@@ -87,7 +87,7 @@ public final class WriteStream implements AutoCloseable {
         return ledger.ids();
     }
 
-    /** Returns how many writes ended without an acknowledgement. */
+    /** Returns the number of writes that failed with an unknown outcome. */
     public long unknownCount() {
         return ledger.unknown();
     }
@@ -142,7 +142,7 @@ public final class WriteStream implements AutoCloseable {
         });
     }
 
-    /** What was acknowledged; written on the polling thread, read by the controlling one. */
+    /** Records acknowledgements. Updated by the client's polling thread and read by the controlling thread. */
     private static final class Ledger {
         private final BitSet ids = new BitSet();
         private long unknown;

@@ -1,8 +1,9 @@
 /**
- * The demo: a real cluster, real vectors, a killed leader, and the proof that nothing acknowledged was lost.
+ * Implements {@code grape demo}, which loads word vectors into a local cluster, kills the leader and verifies that no
+ * acknowledged write was lost.
  *
- * <p>{@link io.grape.cli.demo.Demo} conducts the steps on the caller's thread; each step is a class of its own that
- * the system tests use too. The package works through the public client only and knows nothing of a node's inside.
+ * <p>Start at {@link io.grape.cli.demo.Demo}, which runs the steps on the calling thread. The system tests reuse the
+ * individual steps. This package accesses the cluster only through the public client API.
  */
 @NullMarked
 package io.grape.cli.demo;

@@ -24,18 +24,25 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of taking a file in: reads, checks, batches, sends, and keeps the checkpoint.
+ * One attempt at importing a file: reads and validates rows, sends them in batches and checkpoints progress.
  *
- * <p>Why nothing is twice and nothing missing: a batch is a function of the plan, of the lanes and of the row with which the identity
- * began, and the number of a batch and the lane of a part give its sequence under the client's identity. The cluster remembers the outcome
- * of a sequence until it is told that the client has heard it, and it is told that only of batches that a checkpoint on disk covers. So a
- * run after a kill sends again what is behind the checkpoint, and whatever of it was committed is answered as a repetition. When the shards
- * have other owners than the lanes say, the run ends with NOT_OWNER once everything on its way has its outcome, and a later run goes on
- * under a new identity with what is not committed. One thread; the client must be used for nothing else that writes, and its requests must
- * not time out before {@link IngestSettings#patience}.
+ * <p>Exactly-once resumption relies on deterministic batching. A batch depends only on the plan, the
+ * {@link IngestLanes lanes} and the row at which the client id was first used. The batch number and lane determine
+ * each write's sequence number. The cluster retains a write's outcome until the client acknowledges it, and this
+ * class acknowledges only batches covered by a durable checkpoint. After a crash, the next run resends everything
+ * after the checkpoint, and the cluster deduplicates the writes that had already committed.
+ *
+ * <p>If shard ownership changes, the attempt waits for in-flight writes and fails with {@code NOT_OWNER}. The next
+ * attempt sends the uncommitted rows under a new client id.
+ *
+ * <p>Not thread-safe. The client must not be used for other writes, and its request timeout must be at least
+ * {@link IngestSettings#patience}.
  */
 final class FileIngest {
-    /** Writes that may be ahead of the state file: no more than the cluster remembers for a client. */
+    /**
+     * Maximum number of writes beyond the saved checkpoint. Must not exceed the cluster's per-client deduplication
+     * window.
+     */
     private static final int WINDOW = 256;
 
     private static final int CHECKPOINT_WRITES = 64;
@@ -65,10 +72,10 @@ final class FileIngest {
     private long heardNs = startNs;
 
     /**
-     * @param client     of the checkpoint's identity and next sequence
-     * @param collection where to
-     * @param from       where to begin, by these lanes
-     * @param lanes      how a batch is divided
+     * @param client client configured with the checkpoint's client id and next sequence number
+     * @param collection destination collection
+     * @param from checkpoint to start from; must match {@code lanes}
+     * @param lanes partitioning of each batch by group
      */
     FileIngest(
             GrapeClient client,
@@ -97,16 +104,17 @@ final class FileIngest {
         this.savedBatches = from.batches();
     }
 
-    /** Returns how many writes may be without an answer: those of one batch at least. */
+    /** Returns the in-flight write limit, which allows at least one complete batch. */
     static int mostInFlight(IngestSettings settings, IngestLanes lanes) {
         return Math.max(settings.inFlight(), lanes.count());
     }
 
     /**
-     * Runs to the end of the file.
+     * Imports the rest of the file.
      *
-     * @throws IOException    if a file fails
-     * @throws GrapeException what the file or a batch was refused with; the checkpoint says where a later run goes on
+     * @throws IOException if file I/O fails
+     * @throws GrapeException if the file is invalid or a write fails; the saved checkpoint allows a later run to
+     *     resume
      */
     IngestResult run() throws IOException {
         acknowledge(from);
@@ -174,12 +182,15 @@ final class FileIngest {
         return rows;
     }
 
-    /** Returns why the row cannot be sent, or null; what the cluster would refuse would take its whole batch along. */
+    /**
+     * Returns the reason that a row is invalid, or null if it is valid. The server would reject the entire write for
+     * one invalid row.
+     */
     private @Nullable String check(InputRow row) {
         if (row.isUsable() && row.dimension() != collection.dimension()) {
             row.reject(
                     ErrorCode.DIMENSION_MISMATCH,
-                    row.dimension() + " components; the collection has " + collection.dimension());
+                    "vector has " + row.dimension() + " dimensions, but the collection expects " + collection.dimension());
         }
         if (row.isUsable()) {
             double squares = 0;
@@ -191,8 +202,8 @@ final class FileIngest {
                 case NOT_FINITE ->
                     row.reject(
                             ErrorCode.NOT_FINITE,
-                            "a component is NaN or infinite, or the vector is too long for float32");
-                case ZERO_VECTOR -> row.reject(ErrorCode.ZERO_VECTOR, "a zero vector has no direction under cosine");
+                            "vector contains NaN or infinity, or its norm overflows float32");
+                case ZERO_VECTOR -> row.reject(ErrorCode.ZERO_VECTOR, "zero vectors are not allowed with the cosine metric");
             }
         }
         byte[] payload = row.payload();
@@ -201,7 +212,7 @@ final class FileIngest {
                 && (length > plan.maxPayload() || !LaneBatches.fits(1, collection.dimension(), length, plan))) {
             row.reject(
                     ErrorCode.PAYLOAD_TOO_LARGE,
-                    "a payload of " + length + " bytes; " + plan.maxPayload() + " are taken");
+                    "payload of " + length + " bytes is too large; the limits are " + plan.maxPayload() + " bytes per payload and " + plan.batchBytes() + " per message");
         }
         return row.isUsable() ? null : row.reason();
     }
@@ -239,7 +250,7 @@ final class FileIngest {
             CompletableFuture<WriteResult> _ = writes.upsertAsync(collection, points, from.sequenceOf(number, lane))
                     .whenComplete((result, error) -> settle(number, lane, count, result, error));
         } catch (GrapeException refused) {
-            // Nothing was sent: for one thing, when the lane's points belong to several groups by now.
+            // Nothing was sent, for example because the lane's points now span several groups.
             settle(number, lane, count, null, refused);
         }
     }
@@ -250,15 +261,16 @@ final class FileIngest {
         } else {
             GrapeException why = error instanceof GrapeException refused
                     ? refused
-                    : new GrapeException(ErrorCode.INTERNAL, "a batch failed: " + error);
+                    : new GrapeException(ErrorCode.INTERNAL, "batch write failed: " + error);
             ledger.failed(number, lane, why, mayBeCommitted(why.code()));
         }
         places.release();
     }
 
     /**
-     * Returns whether a write that ended so may have been committed. A lost media driver ends also those that were sent; and what a node
-     * refuses by itself, before the log could remember it, it also refuses of a second copy, whose first one may be committed.
+     * Returns whether a write that failed with this code may still have committed. Losing the media driver fails
+     * writes that were already sent. Checks that run before the log, and therefore before deduplication, can reject a
+     * retry whose original committed.
      */
     static boolean mayBeCommitted(ErrorCode code) {
         return switch (code) {
@@ -268,7 +280,7 @@ final class FileIngest {
         };
     }
 
-    /** Waits until the next batch's sequences are among those whose outcomes the cluster remembers. */
+    /** Waits until the next batch's sequence numbers fit in the deduplication window. */
     private void awaitWindow(RowSource source, RejectFile rejects) throws IOException {
         while ((ledger.next() + 1 - savedBatches) * lanes.count() > WINDOW) {
             housekeeping(source, rejects, true);
@@ -285,11 +297,11 @@ final class FileIngest {
     private void checkPatience() {
         if (System.nanoTime() - heardNs > settings.patience().toNanos()) {
             throw new GrapeException(
-                    ErrorCode.TIMED_OUT, "No answer for " + settings.patience().toSeconds() + " s.");
+                    ErrorCode.TIMED_OUT, "import stalled: no response for " + settings.patience().toSeconds() + " s");
         }
     }
 
-    /** Waits for answers, and meanwhile shows the progress and keeps the checkpoint. */
+    /** Waits for in-flight permits while continuing to report progress and save checkpoints. */
     private void takePlaces(int count, RowSource source, RejectFile rejects) throws IOException {
         try {
             while (!places.tryAcquire(count, LOOK_MS, TimeUnit.MILLISECONDS)) {
@@ -298,7 +310,7 @@ final class FileIngest {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new GrapeException(ErrorCode.TIMED_OUT, "Interrupted while waiting for answers.", interrupted);
+            throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for responses", interrupted);
         }
         housekeeping(source, rejects, false);
     }
@@ -331,7 +343,10 @@ final class FileIngest {
         }
     }
 
-    /** Waits for what is on its way, so that a later run has nothing to guess, and says how to go on. */
+    /**
+     * Waits for in-flight writes so that their outcomes are known, saves a checkpoint, and returns an error that
+     * explains how to resume.
+     */
     private GrapeException stop(GrapeException why, RowSource source, RejectFile rejects) throws IOException {
         if (why.code() != ErrorCode.TIMED_OUT) {
             try {
@@ -345,7 +360,7 @@ final class FileIngest {
         last.save(settings.checkpoint());
         return new GrapeException(
                 why.code(),
-                why.getMessage() + " The first " + last.rows() + " rows are in; run the same command again to go on.",
+                why.getMessage() + "\nProgress is saved through the first " + last.rows() + " rows; run the same command again to resume.",
                 why);
     }
 

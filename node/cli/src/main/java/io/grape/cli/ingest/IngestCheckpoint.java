@@ -21,48 +21,48 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * How far an ingestion is, as it stands on disk: everything before is committed, and of what comes after, each write has its sequence,
- * so that one that was on its way is known again by the cluster.
+ * Durable progress of an import. All batches before the checkpoint are committed. Later writes have deterministic
+ * sequence numbers, so the cluster can deduplicate them when they are resent.
  *
- * <p>Batches are numbered from 0 in the order of the file; a batch comes to at most one write for each lane.
+ * <p>Batches are numbered from 0 in file order, and each produces at most one write per lane.
  *
- * @param fingerprint of the plan
- * @param identity    under which batches are written
- * @param batches     every batch below this number is committed
- * @param reached     what those batches cover
- * @param done        rows behind {@code reached} that an earlier identity has committed
+ * @param fingerprint fingerprint of the {@link IngestPlan}
+ * @param identity client id and sequence numbering used for writes
+ * @param batches number of leading batches that are fully committed
+ * @param reached file position after those batches
+ * @param done rows beyond that position that were committed under an earlier client id
  */
 record IngestCheckpoint(String fingerprint, Identity identity, long batches, Boundary reached, Done done) {
     private static final List<String> NUMBERS = List.of(
             "clientId", "lanes", "firstBatch", "batches", "rows", "points", "rejected", "rejectsLength", "doneFrom");
 
     /**
-     * Who writes, and how its writes are numbered.
+     * A client id and the parameters that determine its sequence numbers.
      *
-     * @param clientId   unique for ever
-     * @param lanes      of {@link IngestLanes}; 0 while nothing was written
-     * @param owners     digest of the lanes
-     * @param firstBatch first batch of this identity
+     * @param clientId unique client id; never reused
+     * @param lanes number of {@link IngestLanes lanes}, or 0 before the first write
+     * @param owners digest of the shard assignment that defines the lanes
+     * @param firstBatch first batch written with this client id
      */
     record Identity(long clientId, int lanes, String owners, long firstBatch) {}
 
     /**
-     * Where the file stood when a batch was cut.
+     * Cumulative counts at the end of a batch.
      *
-     * @param rows          read
-     * @param points        in all batches so far
-     * @param rejected      rows that were not usable
-     * @param rejectsLength bytes of the rejects file that tell of them
+     * @param rows rows read
+     * @param points points in all batches so far
+     * @param rejected rows rejected
+     * @param rejectsLength length of the rejects file in bytes
      */
     record Boundary(long rows, long points, long rejected, long rejectsLength) {
         static final Boundary NONE = new Boundary(0, 0, 0, 0);
     }
 
     /**
-     * Rows that need not be written again.
+     * Rows that are already committed and must be skipped.
      *
-     * @param from row of the first bit
-     * @param rows whether each from there on is committed; never changed
+     * @param from row number of bit 0
+     * @param rows one bit per row, set if the row is committed; never modified
      */
     record Done(long from, BitSet rows) {
         static final Done NONE = new Done(0, new BitSet(0));
@@ -71,7 +71,7 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
             return row >= from && row - from < rows.length() && rows.get((int) (row - from));
         }
 
-        /** Returns those that are not before a row. */
+        /** Returns the subset at or after the given row. */
         Done since(long row) {
             int skipped = Math.clamp(row - from, 0, Integer.MAX_VALUE);
             return new Done(row, skipped >= rows.length() ? new BitSet(0) : rows.get(skipped, rows.length()));
@@ -94,18 +94,18 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
         return reached.points();
     }
 
-    /** Returns the sequence of a batch's part in a lane. */
+    /** Returns the sequence number of a batch's write in the given lane. */
     long sequenceOf(long batch, int lane) {
         return (batch - identity.firstBatch()) * identity.lanes() + lane + 1;
     }
 
-    /** Returns the same progress under a new identity, which has written nothing. */
+    /** Returns a copy with the same progress and an unused client id. */
     IngestCheckpoint anew(long newClientId) {
         return new IngestCheckpoint(
                 fingerprint, new Identity(newClientId, 0, "", batches), batches, reached, done.since(reached.rows()));
     }
 
-    /** Returns the same for these lanes; its identity has written nothing, or by the same ones. */
+    /** Returns a copy bound to the given lanes, which must be {@linkplain #fits compatible}. */
     IngestCheckpoint in(IngestLanes lanes) {
         return new IngestCheckpoint(
                 fingerprint,
@@ -115,17 +115,17 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
                 done);
     }
 
-    /** Returns whether its identity may go on by these lanes. */
+    /** Returns whether the client id is unused, or was used with the same lanes. */
     boolean fits(IngestLanes lanes) {
         return identity.lanes() == 0 || identity.owners().equals(lanes.digest());
     }
 
-    /** Returns the same after one more batch. */
+    /** Returns a copy advanced by one batch. */
     IngestCheckpoint after(Boundary end) {
         return new IngestCheckpoint(fingerprint, identity, batches + 1, end, done);
     }
 
-    /** Writes it in place of what is there, durably. */
+    /** Atomically and durably replaces the checkpoint file. */
     void save(Path file) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json =
@@ -154,18 +154,18 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
     }
 
     /**
-     * Reads what {@link #save} wrote.
+     * Reads a checkpoint written by {@link #save}.
      *
-     * @throws GrapeException DATA_CORRUPT if it is anything else
+     * @throws GrapeException with {@code DATA_CORRUPT} if the file is malformed
      */
     static IngestCheckpoint load(Path file) throws IOException {
         try (JsonParser tokens = new JsonFactory().createParser(ObjectReadContext.empty(), Files.readAllBytes(file))) {
             return parse(tokens, file);
         } catch (JacksonException malformed) {
             throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, file + ": not a checkpoint: " + malformed.getOriginalMessage(), malformed);
+                    ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed.getOriginalMessage(), malformed);
         } catch (IllegalArgumentException malformed) {
-            throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": not a checkpoint: " + malformed, malformed);
+            throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed, malformed);
         }
     }
 
@@ -193,7 +193,7 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
         }
         boolean isWhole = found == numbers.length && !fingerprint.isEmpty();
         if (!isWhole || numbers[3] < numbers[2] || numbers[1] < 0 || numbers[1] > IngestLanes.MOST) {
-            throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": not a checkpoint: a field is absent or wrong");
+            throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": invalid import state file: a field is missing or out of range; use --restart to start over");
         }
         return new IngestCheckpoint(
                 fingerprint,

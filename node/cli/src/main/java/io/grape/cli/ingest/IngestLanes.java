@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Divides points into lanes: one for each group that owned shards when it was made. The points of a batch that are in one lane make one
- * write, whose place among the lanes is part of its sequence.
+ * Partitions points into lanes, one for each group that owns shards in a given shard table. The points of a batch
+ * that share a lane form one write, and the lane index is part of that write's sequence number. Immutable.
  */
 final class IngestLanes {
-    /** With more there would be no room for two batches among the writes whose outcomes the cluster remembers. */
+    /** Largest lane count for which two batches fit in the cluster's deduplication window. */
     static final int MOST = 128;
 
     private final ShardTable table;
@@ -30,8 +30,10 @@ final class IngestLanes {
     }
 
     /**
-     * @param table who owns what now
-     * @throws GrapeException INVALID_CONFIGURATION if more than {@value #MOST} groups own shards
+     * Creates the lanes for a shard table.
+     *
+     * @param table current shard assignment
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if more than {@value #MOST} groups own shards
      */
     static IngestLanes of(ShardTable table) {
         int[] owners = new int[table.shardCount()];
@@ -42,7 +44,7 @@ final class IngestLanes {
         if (groups.length > MOST) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    groups.length + " groups own points; grape ingest keeps its promise for up to " + MOST);
+                    "the cluster has " + groups.length + " data groups, but grape ingest supports at most " + MOST);
         }
         int[] laneOfGroup = new int[groups[groups.length - 1] + 1];
         for (int lane = 0; lane < groups.length; lane++) {
@@ -58,16 +60,16 @@ final class IngestLanes {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes.array());
             return HexFormat.of().formatHex(digest, 0, 16);
         } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every Java platform has SHA-256", absent);
+            throw new IllegalStateException("SHA-256 is not available", absent);
         }
     }
 
-    /** Returns how many lanes there are. */
+    /** Returns the number of lanes. */
     int count() {
         return count;
     }
 
-    /** Returns what tells this division from any other. */
+    /** Returns a digest that identifies the shard assignment. */
     String digest() {
         return digest;
     }

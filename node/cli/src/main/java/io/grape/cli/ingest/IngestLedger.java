@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows of every part of every batch that was sent what became of it, and through which batch all are committed.
+ * Tracks the outcome of each write in each batch, and the longest prefix of batches that is fully committed.
  *
- * <p>The reading thread opens batches, the client's polling thread closes their parts: each call takes the lock, once a part.
+ * <p>Thread-safe. The reading thread registers batches, and the client's polling thread records outcomes.
  */
 final class IngestLedger {
     private enum Outcome {
@@ -49,11 +49,11 @@ final class IngestLedger {
     }
 
     /**
-     * Notes a batch that is about to be sent.
+     * Registers a batch that is about to be sent.
      *
-     * @param end  where the file stands after it
-     * @param rows for each lane the rows of its part, counted from the first row behind the batch before; null for a lane without one
-     * @return its number
+     * @param end file position after the batch
+     * @param rows rows written in each lane, relative to the end of the previous batch; null for a lane with no write
+     * @return the batch number
      */
     synchronized long open(IngestCheckpoint.Boundary end, @Nullable BitSet[] rows) {
         long number = next++;
@@ -67,7 +67,7 @@ final class IngestLedger {
         return next;
     }
 
-    /** Notes that a part is committed. */
+    /** Records that a lane's write committed. */
     synchronized void committed(long number, int lane, int points, boolean isDuplicate) {
         Batch batch = require(number);
         batch.outcomes[lane] = Outcome.COMMITTED;
@@ -77,7 +77,7 @@ final class IngestLedger {
         advance();
     }
 
-    /** Notes that a part was not committed, or perhaps. */
+    /** Records that a lane's write was rejected or has an unknown outcome. */
     synchronized void failed(long number, int lane, GrapeException why, boolean isUnknown) {
         require(number).outcomes[lane] = isUnknown ? Outcome.UNKNOWN : Outcome.REFUSED;
         if (failure == null) {
@@ -88,7 +88,7 @@ final class IngestLedger {
     private Batch require(long number) {
         Batch batch = open.get(number);
         if (batch == null) {
-            throw new IllegalStateException("batch " + number + " is not open");
+            throw new IllegalStateException("batch " + number + " is not pending");
         }
         return batch;
     }
@@ -99,14 +99,15 @@ final class IngestLedger {
         }
     }
 
-    /** Returns how far everything is committed. */
+    /** Returns a checkpoint for the fully committed prefix. */
     synchronized IngestCheckpoint checkpoint() {
         return committed;
     }
 
     /**
-     * Returns where a later run begins after an orderly end. When every outcome is known it begins under a new identity, and does not
-     * write again what is committed: the cluster remembers what it refused, and would refuse it again.
+     * Returns the checkpoint to save when a run stops early. If all outcomes are known, it uses a new client id and
+     * marks the committed rows to skip, because the cluster would replay its cached rejections for the old id.
+     * Otherwise it keeps the id so that resent writes are deduplicated.
      */
     synchronized IngestCheckpoint lastCheckpoint(long newClientId) {
         IngestCheckpoint fresh = committed.anew(newClientId);
@@ -134,12 +135,12 @@ final class IngestLedger {
                 new IngestCheckpoint.Done(committed.rows(), done));
     }
 
-    /** Returns the points that are committed, in whatever order. */
+    /** Returns the number of committed points, including those beyond the checkpoint. */
     synchronized long committedPoints() {
         return committedPoints;
     }
 
-    /** Returns the parts that an earlier run had committed without hearing of it. */
+    /** Returns the number of writes that the cluster reported as already committed. */
     synchronized long duplicates() {
         return duplicates;
     }

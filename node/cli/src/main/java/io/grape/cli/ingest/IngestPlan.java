@@ -13,15 +13,15 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * All that decides which points a file comes to and how they are cut into batches: the same plan gives the same batches.
+ * The inputs that determine how a file is parsed and batched. Equal plans produce identical batches.
  *
- * @param file        what is read
- * @param format      what it is
- * @param options     how it is read
- * @param collection  where to
- * @param batchPoints most points of one batch
- * @param batchBytes  most bytes of one message
- * @param maxPayload  most bytes of one payload
+ * @param file input file
+ * @param format file format
+ * @param options parsing options
+ * @param collection destination collection name
+ * @param batchPoints maximum points per write
+ * @param batchBytes maximum message size in bytes
+ * @param maxPayload maximum payload size in bytes
  */
 public record IngestPlan(
         Path file,
@@ -34,9 +34,10 @@ public record IngestPlan(
     private static final int SAMPLED = 1 << 20;
 
     /**
-     * Returns a digest of the plan and of the file's length, beginning and end, by which a later run knows it again.
+     * Returns a digest of the plan, the file size and the file's first and last MiB. A run can resume only if the
+     * digest is unchanged.
      *
-     * @param collectionId of the collection that has the name now: one that was dropped and made anew holds nothing of an earlier run
+     * @param collectionId current collection id, included to detect a collection that was dropped and recreated
      * @throws IOException if the file cannot be read
      */
     public String fingerprint(int collectionId) throws IOException {
@@ -49,14 +50,14 @@ public record IngestPlan(
             sample(channel, Math.max(0, channel.size() - SAMPLED), digest);
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every Java platform has SHA-256", absent);
+            throw new IllegalStateException("SHA-256 is not available", absent);
         }
     }
 
     private static void sample(FileChannel channel, long from, MessageDigest digest) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(SAMPLED);
         while (bytes.hasRemaining() && channel.read(bytes, from + bytes.position()) >= 0) {
-            // The channel gives what it has; the loop asks for the rest.
+            // Repeat after a short read.
         }
         digest.update(bytes.flip());
     }

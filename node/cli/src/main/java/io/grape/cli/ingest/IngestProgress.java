@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows how far an ingestion is, how fast, and when it will be over: a line that redraws itself on a terminal, else a line every
- * ten seconds. One thread.
+ * Displays an import's progress, throughput and estimated time remaining. Redraws one line on a terminal, and
+ * otherwise prints a line every ten seconds. Not thread-safe.
  */
 public final class IngestProgress {
     private static final int BAR_LENGTH = 30;
@@ -22,9 +22,9 @@ public final class IngestProgress {
     private boolean isLineOpen;
 
     /**
-     * @param out        where to
-     * @param isTerminal whether a line can be drawn over
-     * @param startNs    monotonic clock when the ingestion began
+     * @param out destination for progress output
+     * @param isTerminal whether the line can be redrawn in place
+     * @param startNs monotonic start time of the import
      */
     public IngestProgress(PrintWriter out, boolean isTerminal, long startNs) {
         this.out = out;
@@ -34,12 +34,12 @@ public final class IngestProgress {
     }
 
     /**
-     * Shows the state if it is time to.
+     * Prints progress if the refresh interval has elapsed.
      *
-     * @param nowNs    monotonic
-     * @param fraction of the file that is read, 0 to 1
-     * @param points   committed in this run
-     * @param rejected rows
+     * @param nowNs current monotonic time
+     * @param fraction fraction of the file read, 0 to 1
+     * @param points points committed in this run
+     * @param rejected number of rejected rows
      */
     public void update(long nowNs, double fraction, long points, long rejected) {
         if (startFraction < 0) {
@@ -59,7 +59,7 @@ public final class IngestProgress {
         out.flush();
     }
 
-    /** Returns the line that is shown. */
+    /** Formats the progress line. */
     String line(long nowNs, double fraction, long points, long rejected) {
         double seconds = (nowNs - startNs) / 1e9;
         double done = fraction - startFraction;
@@ -88,7 +88,7 @@ public final class IngestProgress {
                 : String.format(Locale.ROOT, "%d:%02d", duration.toMinutes(), duration.toSecondsPart());
     }
 
-    /** Ends the line. */
+    /** Terminates the progress line, if one is being redrawn. */
     public void finish() {
         if (isLineOpen) {
             out.println();

@@ -1,17 +1,17 @@
 package io.grape.cli.ingest;
 
 /**
- * What an ingestion came to.
+ * Result of an import.
  *
- * @param rows           of the file
- * @param points         committed by this run and by those before it
- * @param rejected       rows that could not be used
- * @param batches        that the file was cut into
- * @param duplicates     batches that a run before had committed without hearing of it
- * @param resumedFromRow row at which this run began, 0 for the file's first
- * @param runPoints      points that this run committed
- * @param elapsedNs      of this run
- * @param lastP99Ns      of searches in the last second in which they were measured, or 0
+ * @param rows rows in the file
+ * @param points points committed by this run and earlier runs
+ * @param rejected rows rejected as invalid
+ * @param batches total number of batches
+ * @param duplicates writes that were already committed and were deduplicated
+ * @param resumedFromRow zero-based row at which this run started
+ * @param runPoints points committed by this run
+ * @param elapsedNs duration of this run
+ * @param lastP99Ns p99 search latency in the last measurement window, or 0 if not measured
  */
 public record IngestResult(
         long rows,
@@ -23,12 +23,12 @@ public record IngestResult(
         long runPoints,
         long elapsedNs,
         long lastP99Ns) {
-    /** Returns the points that this run committed each second. */
+    /** Returns this run's throughput in points per second. */
     public double pointsPerSecond() {
         return runPoints * 1e9 / elapsedNs;
     }
 
-    /** Returns the same for a run that began there and took so long, perhaps in several attempts. */
+    /** Returns a copy whose per-run values cover all attempts since the given position. */
     IngestResult since(IngestCheckpoint.Boundary begun, long wholeNs) {
         return new IngestResult(
                 rows, points, rejected, batches, duplicates, begun.rows(), points - begun.points(), wholeNs, lastP99Ns);

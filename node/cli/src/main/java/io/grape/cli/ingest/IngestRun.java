@@ -25,38 +25,40 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a file into a collection of a cluster, from its beginning or from where an earlier run ended. One thread.
+ * Imports a file into a collection, resuming from a checkpoint if there is one and retrying when shards migrate. Not
+ * thread-safe.
  *
- * @param config   how to reach the cluster; asked anew for each connection
- * @param request  what to take in
- * @param settings how
+ * @param config supplies a new client configuration for each connection
+ * @param request file and destination
+ * @param settings throughput and checkpoint settings
  */
 public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, IngestSettings settings) {
-    /** A batch must not be given up before the run is, or a later batch would be sent in its place. */
+    /** Requests must not time out before the run does, or a later batch would take the abandoned batch's slot. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(3650);
 
     private static final int PROBES = 2;
     private static final long MOVED_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Whether an earlier run is gone on with. */
+    /** Policy for resuming an interrupted import. */
     public enum Resume {
-        /** If there is one. */
+        /** Resume if a checkpoint exists. */
         IF_THERE,
-        /** There must be one. */
+        /** Resume, and fail if no checkpoint exists. */
         REQUIRED,
-        /** It is forgotten, and all is written anew. */
+        /** Ignore any checkpoint and start from the first row. */
         NEVER
     }
 
     /**
-     * What to take in.
+     * Describes an import.
      *
-     * @param file         what is read
-     * @param options      how it is read
-     * @param collection   where to
-     * @param createMetric metric of a collection that is made if there is none, or null to make none
-     * @param batchPoints  most points of one batch
-     * @param resume       whether an earlier run is gone on with
+     * @param file input file
+     * @param options parsing options
+     * @param collection destination collection name
+     * @param createMetric metric used to create the collection if it is missing, or null to require an existing
+     *     collection
+     * @param batchPoints maximum points per write
+     * @param resume resume policy
      */
     public record Request(
             Path file,
@@ -65,25 +67,25 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             @Nullable Metric createMetric,
             int batchPoints,
             Resume resume) {
-        /** Refuses a batch of nothing. */
+        /** Validates the batch size. */
         public Request {
             if (batchPoints < 1) {
                 throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, not " + batchPoints);
+                        ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + batchPoints);
             }
         }
     }
 
     /**
-     * Runs to the end.
+     * Runs the import to completion.
      *
-     * @param progress shows how far it is
-     * @throws IOException    if a file fails
-     * @throws GrapeException what the file, the cluster or the settings were refused with
+     * @param progress progress display
+     * @throws IOException if file I/O fails
+     * @throws GrapeException if the file or settings are invalid, or a request fails
      */
     public IngestResult run(IngestProgress progress) throws IOException {
         if (Files.isDirectory(request.file())) {
-            throw new GrapeException(ErrorCode.IO_FAILURE, request.file() + ": is a directory; name a file");
+            throw new GrapeException(ErrorCode.IO_FAILURE, request.file() + ": is a directory, expected a file");
         }
         InputFormat format =
                 request.options().format() != null ? request.options().format() : InputFormat.detect(request.file());
@@ -98,7 +100,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
                 try {
                     return attempt(format, dimension, earlier, progress).since(begun, System.nanoTime() - startNs);
                 } catch (GrapeException moved) {
-                    // Shards have other owners by now: what is not committed goes to them, under a new identity.
+                    // If shards have migrated, send the uncommitted rows to their new owners under a new client id.
                     if (moved.code() != ErrorCode.NOT_OWNER) {
                         throw moved;
                     }
@@ -121,7 +123,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         IngestLanes lanes = prepare(dimension);
         IngestCheckpoint before = earlier;
         if (before != null && !before.fits(lanes)) {
-            // The sequences of its writes say nothing about writes to other owners.
+            // The old sequence numbers are not valid for a different shard assignment.
             before = before.anew(UUID.randomUUID().getMostSignificantBits());
         }
         long clientId = before == null ? UUID.randomUUID().getMostSignificantBits() : before.clientId();
@@ -147,9 +149,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         if (!earlier.fingerprint().equals(fingerprint)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    settings.checkpoint()
-                            + ": is of another run: the file, the options, the collection or the cluster's limits have"
-                            + " changed; --restart begins anew");
+                    settings.checkpoint() + ": cannot resume because the file, options, collection or cluster limits have changed;" + " use --restart to start over");
         }
         return earlier;
     }
@@ -158,15 +158,16 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         boolean exists = Files.exists(settings.checkpoint());
         if (request.resume() == Resume.REQUIRED && !exists) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, settings.checkpoint() + ": there is no earlier run to go on with");
+                    ErrorCode.INVALID_CONFIGURATION, settings.checkpoint() + " not found: there is no import to resume; omit --resume to start one");
         }
         return exists && request.resume() != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
     }
 
     /**
-     * Makes the collection, over a connection of its own: the writes of the other one are the batches and nothing else.
+     * Creates the collection if requested. Uses a separate client, because the import client's sequence numbers are
+     * reserved for batches.
      *
-     * @return how its points are divided over the groups now
+     * @return lanes for the current shard assignment
      */
     private IngestLanes prepare(int dimension) {
         Metric metric = request.createMetric();
@@ -184,8 +185,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         if (dimension != collection.dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    request.file() + ": holds vectors of " + dimension + " components; the collection '"
-                            + collection.name() + "' is for " + collection.dimension());
+                    request.file() + ": vectors have " + dimension + " dimensions, but collection '" + collection.name() + "' expects " + collection.dimension());
         }
     }
 
@@ -200,7 +200,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
                 NodeLimits.defaults().maxPayloadLength());
     }
 
-    /** Keeps a second run from the same checkpoint. */
+    /** File lock that prevents concurrent imports from sharing a checkpoint. */
     private record Lock(Path path, FileChannel channel) implements Closeable {
         static Lock take(Path checkpoint) throws IOException {
             Path path = checkpoint.resolveSibling(checkpoint.getFileName() + ".lock");
@@ -214,7 +214,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             if (lock == null) {
                 channel.close();
                 throw new GrapeException(
-                        ErrorCode.DATA_LOCKED, checkpoint + ": another run is taking this file in; wait for its end");
+                        ErrorCode.DATA_LOCKED, checkpoint + ": another import of this file is in progress; wait for it to finish");
             }
             return new Lock(path, channel);
         }

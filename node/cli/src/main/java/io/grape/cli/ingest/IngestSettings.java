@@ -7,15 +7,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an ingestion runs; nothing of it changes what is written.
+ * Import settings that do not affect the data written.
  *
- * @param inFlight     batches without an answer, 1 to 128
- * @param maxRate      points a second, or positive infinity
- * @param maxSearchP99 what searches may take, 99th percentile, or null for no such limit
- * @param patience     how long to wait for any answer before the run gives up
- * @param checkpointEvery how much work a kill may cost, at most 64 batches
- * @param checkpoint   file that holds how far it is
- * @param rejects      file that takes the rows that cannot be used
+ * @param inFlight maximum concurrent writes, 1 to 128
+ * @param maxRate maximum points per second, or positive infinity for no limit
+ * @param maxSearchP99 target p99 search latency, or null to disable latency-based throttling
+ * @param patience time without progress after which the import fails
+ * @param checkpointEvery interval between checkpoints; one is also saved every 64 writes
+ * @param checkpoint file that records progress
+ * @param rejects file that lists rejected rows
  */
 public record IngestSettings(
         int inFlight,
@@ -25,21 +25,21 @@ public record IngestSettings(
         Duration checkpointEvery,
         Path checkpoint,
         Path rejects) {
-    /** Half of the writes whose outcomes the cluster remembers for a client; the other half waits for its checkpoint. */
+    /** Half of the deduplication window. The other half is for writes that are committed but not yet checkpointed. */
     public static final int MOST_IN_FLIGHT = 128;
 
-    /** Refuses what cannot work. */
+    /** Validates the settings. */
     public IngestSettings {
         if (inFlight < 1 || inFlight > MOST_IN_FLIGHT) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "--in-flight must be 1 to " + MOST_IN_FLIGHT + ", not " + inFlight);
+                    "--in-flight must be 1 to " + MOST_IN_FLIGHT + ", got " + inFlight);
         }
         if (!(maxRate > 0)) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-rate must be above zero, not " + maxRate);
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-rate must be positive, got " + maxRate);
         }
         if (maxSearchP99 != null && (maxSearchP99.isNegative() || maxSearchP99.isZero())) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-search-p99 must be above zero");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-search-p99 must be positive");
         }
     }
 }

@@ -7,8 +7,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batch that is being filled, divided into lanes. How rows are cut into batches depends on the plan, on the lanes and on the row with
- * which a batch begins, and on nothing else: a row that is done already takes its place too. One thread.
+ * Accumulates the current batch, partitioned into lanes. Batch boundaries depend only on the plan, the lanes and the
+ * starting row, so rows that are already committed still count towards the limits. Not thread-safe.
  */
 final class LaneBatches {
     private final CollectionInfo collection;
@@ -39,7 +39,7 @@ final class LaneBatches {
         return lanes.laneOf(collection.id(), idMost, idLeast);
     }
 
-    /** Returns whether a lane has room for a point with a payload of so many bytes. */
+    /** Returns whether a lane has capacity for another point with the given payload size. */
     boolean fits(int lane, int payloadLength) {
         return counts[lane] < plan.batchPoints()
                 && fits(counts[lane] + 1, collection.dimension(), payloadBytes[lane] + payloadLength, plan);
@@ -52,8 +52,8 @@ final class LaneBatches {
     /**
      * Adds a point.
      *
-     * @param row    from the batch's first one
-     * @param isDone it takes its place only
+     * @param row row number relative to the start of the batch
+     * @param isDone if true, the point counts towards the limits but is not sent
      */
     void add(int lane, int row, boolean isDone, InputRow point) {
         byte[] payload = point.payload();
@@ -66,7 +66,7 @@ final class LaneBatches {
         }
     }
 
-    /** Returns whether a lane has as many points as a batch may have. */
+    /** Returns whether a lane has reached the maximum number of points. */
     boolean isFull(int lane) {
         return counts[lane] == plan.batchPoints();
     }
@@ -75,17 +75,17 @@ final class LaneBatches {
         return size == 0;
     }
 
-    /** Returns the points, those that are done too. */
+    /** Returns the number of points, including those already committed. */
     int size() {
         return size;
     }
 
-    /** Returns the points of a lane that are to be written. */
+    /** Returns the points to send for a lane. */
     PointBatch points(int lane) {
         return points[lane];
     }
 
-    /** Returns the points of all lanes that are to be written. */
+    /** Returns the number of points to send across all lanes. */
     int unwritten() {
         int sum = 0;
         for (PointBatch each : points) {
@@ -94,7 +94,7 @@ final class LaneBatches {
         return sum;
     }
 
-    /** Returns for each lane a copy of the rows that are to be written, or null if there are none. */
+    /** Returns a copy of each lane's set of rows to send, with null for empty lanes. */
     @Nullable
     BitSet[] rows() {
         @Nullable BitSet[] copies = new BitSet[rows.length];

@@ -1,14 +1,14 @@
 package io.grape.cli.ingest;
 
 /**
- * Decides how fast to write so that searches stay within a budget: slower at once when they do not, faster little by little
- * when they do (additive increase is too slow to find a rate that differs by machine a hundredfold, so the increase is
- * multiplicative too). Pure; one thread.
+ * Adjusts the write rate to keep search latency within a budget. The rate drops quickly when the budget is exceeded
+ * and otherwise rises gradually. Both changes are multiplicative, because the sustainable rate varies too much
+ * between machines for additive increase to converge. Not thread-safe.
  */
 final class LatencyBudget {
     private static final double DECREASE = 0.7;
     private static final double INCREASE = 1.1;
-    /** With less than this a stalled ingestion could never show that searches are well again. */
+    /** Lower bound that lets a throttled import keep making progress and recover. */
     static final double LEAST_POINTS_PER_SECOND = 100;
 
     private final long budgetNs;
@@ -16,8 +16,8 @@ final class LatencyBudget {
     private double limit;
 
     /**
-     * @param budgetNs most nanoseconds of the 99th percentile
-     * @param most     points a second that are never exceeded; positive infinity for none
+     * @param budgetNs target p99 search latency
+     * @param most maximum points per second, or positive infinity for no limit
      */
     LatencyBudget(long budgetNs, double most) {
         this.budgetNs = budgetNs;
@@ -26,11 +26,11 @@ final class LatencyBudget {
     }
 
     /**
-     * Judges a stretch of time.
+     * Updates the rate limit from one measurement window.
      *
-     * @param p99Ns           what searches took, 99th percentile
-     * @param pointsPerSecond what was written meanwhile
-     * @return points a second that may be written from now on
+     * @param p99Ns observed p99 search latency
+     * @param pointsPerSecond observed write rate
+     * @return the new limit in points per second
      */
     double judge(long p99Ns, double pointsPerSecond) {
         if (p99Ns > budgetNs) {

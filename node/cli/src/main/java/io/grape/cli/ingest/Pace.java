@@ -5,7 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Lets through at most so many points a second, evenly; what was not used is not saved up. One thread takes, any may change the rate.
+ * Limits throughput in points per second. Unused capacity does not accumulate, so there are no bursts. One thread
+ * acquires; any thread may change the rate.
  */
 final class Pace {
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -15,8 +16,8 @@ final class Pace {
     private long nextNs;
 
     /**
-     * @param clock           monotonic
-     * @param pointsPerSecond positive infinity for no limit
+     * @param clock monotonic clock
+     * @param pointsPerSecond initial rate, or positive infinity for no limit
      */
     Pace(NanoClock clock, double pointsPerSecond) {
         this.clock = clock;
@@ -28,7 +29,7 @@ final class Pace {
         pointsPerSecond = newPointsPerSecond;
     }
 
-    /** Returns how long to wait before these points may go, nanoseconds, and counts them as gone. */
+    /** Reserves capacity for the points and returns the nanoseconds to wait before sending them. */
     long reserve(int points) {
         long now = clock.nanoTime();
         long startNs = nextNs - now > 0 ? nextNs : now;
@@ -36,7 +37,7 @@ final class Pace {
         return startNs - now;
     }
 
-    /** Waits until these points may go; returns whether it had to. */
+    /** Blocks until the points may be sent. Returns whether it had to wait. */
     boolean await(int points) {
         long waitNs = reserve(points);
         boolean waits = waitNs > 0;

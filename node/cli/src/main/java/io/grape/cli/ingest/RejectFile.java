@@ -20,8 +20,8 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The rows that could not be used, one JSON object a line: row, line, id if it could be read, code, reason. Made when the first one comes.
- * One thread.
+ * Records rejected rows as JSON Lines with the fields row, line, id (if known), code and reason. The file is created
+ * on the first rejection. Not thread-safe.
  */
 final class RejectFile implements Closeable {
     private final JsonFactory json = new JsonFactory();
@@ -30,7 +30,7 @@ final class RejectFile implements Closeable {
     private long length;
     private @Nullable OutputStream out;
 
-    /** Goes on behind what an earlier run told of the rows that it committed; what it told of others is told again. */
+    /** Truncates an existing file to its checkpointed length, because rows after the checkpoint are processed again. */
     RejectFile(Path path, long count, long length) throws IOException {
         this.path = path;
         this.count = count;
@@ -73,7 +73,7 @@ final class RejectFile implements Closeable {
         count++;
     }
 
-    /** Hands what was added to the operating system: before a checkpoint tells of it. */
+    /** Flushes buffered records to the OS. Must be called before saving a checkpoint that covers them. */
     void flush() throws IOException {
         if (out != null) {
             out.flush();
@@ -84,7 +84,7 @@ final class RejectFile implements Closeable {
         return count;
     }
 
-    /** Returns the bytes of what was told. */
+    /** Returns the file length in bytes, including buffered records. */
     long length() {
         return length;
     }

@@ -17,11 +17,12 @@ import org.HdrHistogram.SingleWriterRecorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches all the while that a file is taken in, and sets the pace by what the searches take.
+ * Measures search latency during an import and adjusts the import's rate limit.
  *
- * <p>One search at a time, so that the probe is no load of its own; a search that is refused or too late counts as one that took
- * its whole timeout. The searches go over the ingester's own connection, so what they wait behind its batches is in the figure.
- * A thread of its own; the callback is on the client's polling thread.
+ * <p>Only one search is in flight at a time, to keep the added load low. A failed search is recorded as taking the
+ * full timeout. Searches share the import's connection, so the latency includes queueing behind its writes.
+ *
+ * <p>Runs on its own thread. Callbacks run on the client's polling thread.
  */
 final class SearchProbe implements AutoCloseable, SearchCallback {
     private static final long BETWEEN_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -53,7 +54,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
         thread.start();
     }
 
-    /** Says what to search for; the first one lets the probing begin. */
+    /** Sets the query vector. Probing starts after the first call. */
     void query(float[] vector) {
         query = vector;
     }
@@ -62,7 +63,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
         return query == null;
     }
 
-    /** Returns the 99th percentile of the last full window, nanoseconds, or 0 before there is one. */
+    /** Returns the p99 latency of the last complete window in nanoseconds, or 0 if there is none yet. */
     long lastP99Ns() {
         return lastP99Ns;
     }
@@ -90,7 +91,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
                     pointsBefore = pointsNow;
                     windowStartNs = System.nanoTime();
                 } else if (elapsedNs >= 4 * WINDOW_NS) {
-                    // So few answers in so long a time: the searches are far over any budget.
+                    // Too few responses for several windows: treat latency as over budget.
                     lastP99Ns = elapsedNs;
                     pace.rate(budget.judge(elapsedNs, 0));
                     windowStartNs = System.nanoTime();

@@ -1,8 +1,10 @@
 /**
- * Takes a file of vectors into a collection, so that a run that was killed can be gone on with: nothing twice, nothing missing.
+ * Resumable, exactly-once import of vector files, used by {@code grape ingest}. Start at
+ * {@link io.grape.cli.ingest.IngestRun}.
  *
- * <p>One thread reads and sends ({@link io.grape.cli.ingest.FileIngest}); the client's polling thread tells the outcomes to the
- * {@link io.grape.cli.ingest.IngestLedger}; a third one may measure searches. Called by the command line.
+ * <p>The calling thread reads rows and sends batches ({@link io.grape.cli.ingest.FileIngest}). The client's polling
+ * thread records outcomes in the {@link io.grape.cli.ingest.IngestLedger}. An optional third thread measures search
+ * latency.
  */
 @NullMarked
 package io.grape.cli.ingest;

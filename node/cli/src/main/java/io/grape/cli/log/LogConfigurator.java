@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logs to standard error, so that what a command prints on standard output stays clean.
+ * Configures Logback to write to stderr, leaving stdout for command output.
  *
- * <p>In code and not in a file of XML, because reading one takes a starting node a fifth of a second. Who wants a file
- * names it with {@code -Dlogback.configurationFile}: then this says nothing. {@code GRAPE_LOG_LEVEL} sets the level of Grape's
- * own loggers, and {@code GRAPE_LOG_FORMAT=json} makes each line a JSON object, for programs that collect logs. Both are of the environment
- * and not of the node's file, because what is wrong with that file is logged too.
+ * <p>Configuration is programmatic because parsing XML slows startup. Setting {@code -Dlogback.configurationFile}
+ * disables this configurator. {@code GRAPE_LOG_LEVEL} sets the level of Grape's loggers, and
+ * {@code GRAPE_LOG_FORMAT=json} selects JSON output. These are environment variables because logging must work before
+ * the configuration file is parsed.
  */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
-    /** Times are local with their offset from UTC (XXX), so that lines of nodes in different zones can be put in order. */
+    /** Timestamps include the UTC offset, so logs from different time zones can be merged. */
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
 
     @Override
@@ -43,7 +43,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Returns an encoder that is started: of JSON objects if that is asked for, else of lines for people. */
+    /** Returns a started encoder: JSON if {@code format} is "json", otherwise plain text. */
     static Encoder<ILoggingEvent> encoder(@Nullable String format, LoggerContext context) {
         if (format != null && format.equalsIgnoreCase("json")) {
             JsonEncoder json = new JsonEncoder();

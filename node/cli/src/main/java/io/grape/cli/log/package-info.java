@@ -1,5 +1,6 @@
 /**
- * Where the log goes. Logback finds this by itself when the first logger is asked for; nobody calls it.
+ * Logging configuration. Logback discovers it through {@link java.util.ServiceLoader} when the first logger is
+ * created.
  */
 @NullMarked
 package io.grape.cli.log;

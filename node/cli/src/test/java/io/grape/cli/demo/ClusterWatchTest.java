@@ -14,13 +14,13 @@ class ClusterWatchTest {
     @Test
     void replicasThatAgreeOnLessThanTheirLogsHoldHaveNotComeToOneState() {
         assertThat(ClusterWatch.isAtOneIndex(List.of(node(1, -1, 90, 50, 50), node(2, -1, 90, 50, 50))))
-                .as("nobody leads yet")
+                .as("no leader yet")
                 .isFalse();
         assertThat(ClusterWatch.isAtOneIndex(List.of(node(1, 1, 91, 50, 50), node(2, 1, 90, 50, 50))))
                 .as("the leader has committed nothing yet")
                 .isFalse();
         assertThat(ClusterWatch.isAtOneIndex(List.of(node(1, 1, 91, 91, 91), node(2, 1, 91, 91, 50))))
-                .as("one is behind")
+                .as("a follower is lagging")
                 .isFalse();
         assertThat(ClusterWatch.isAtOneIndex(List.of(node(1, 1, 91, 91, 91), node(2, 1, 91, 90, 91))))
                 .isTrue();

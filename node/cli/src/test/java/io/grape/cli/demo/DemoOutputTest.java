@@ -54,7 +54,7 @@ class DemoOutputTest {
                 .run(words, id -> searched.add(words.word(id)));
 
         assertThat(searched).containsExactly("king", "city");
-        assertThat(printed.toString()).contains("'xyzzy' is not among the 1,000 words");
+        assertThat(printed.toString()).contains("'xyzzy' is not in the 1,000-word vocabulary");
     }
 
     @Test

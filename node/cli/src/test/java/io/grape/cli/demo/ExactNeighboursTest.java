@@ -67,11 +67,11 @@ class ExactNeighboursTest {
         wrongScore.set(3, new SearchHit(0, wrongScore.get(3).id(), 0.1f, 1));
         assertDifference(wrongScore, "rank 4");
 
-        assertDifference(hits(exact.nearest(king, K)).subList(0, K - 1), "9 neighbours instead of 10");
+        assertDifference(hits(exact.nearest(king, K)).subList(0, K - 1), "expected 10 neighbours, got 9");
 
         List<SearchHit> twice = hits(exact.nearest(king, K));
         twice.set(2, twice.get(1));
-        assertDifference(twice, "a neighbour came twice");
+        assertDifference(twice, "duplicate neighbour");
 
         List<SearchHit> unknown = hits(exact.nearest(king, K));
         unknown.set(5, new SearchHit(0, 5000, 0.5f, 1));

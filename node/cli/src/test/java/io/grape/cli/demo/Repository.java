@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds files of the repository from wherever the tests run. */
+/** Locates repository files regardless of the tests' working directory. */
 public final class Repository {
     private Repository() {}
 
-    /** Returns the directory that holds {@code mvnw}. */
+    /** Returns the repository root, identified by {@code mvnw}. */
     public static Path root() {
         Path directory = Path.of("").toAbsolutePath();
         while (!Files.exists(directory.resolve("mvnw"))) {

@@ -25,7 +25,7 @@ class WordVectorsTest {
     void theVectorsAreThoseOfThePackageWithinTheStatedError() throws IOException {
         WordVectors words = Repository.words(10);
 
-        // The first components of "the", as the package has them.
+        // First values of the vector for "the" in the source package.
         float[] expected = {-0.038194f, -0.24487f, 0.72812f, -0.39961f};
         for (int i = 0; i < expected.length; i++) {
             assertThat(Math.abs(words.vector(0)[i] - expected[i])).isLessThan(5.4e-5f);

@@ -89,7 +89,7 @@ class IngestLedgerTest {
         assertThat(ledger.failure()).isSameAs(FULL);
     }
 
-    /** The client ends with IO_FAILURE all that is on its way when the media driver is lost. */
+    /** The client fails all in-flight requests with IO_FAILURE when it loses the media driver. */
     @Test
     void aWriteThatWasOnItsWayWhenTheDriverWasLostMayBeCommitted() {
         assertThat(FileIngest.mayBeCommitted(ErrorCode.IO_FAILURE)).isTrue();
@@ -97,7 +97,10 @@ class IngestLedgerTest {
         assertThat(FileIngest.mayBeCommitted(ErrorCode.NOT_OWNER)).isFalse();
     }
 
-    /** The reply to the first copy was lost, and the node has no room when the second one comes: it does not look whether it needs any. */
+    /**
+     * If the first response is lost, a node can reject the retry for lack of capacity before checking for a
+     * duplicate.
+     */
     @Test
     void aWriteThatANodeRefusesWithoutAskingItsLogMayBeCommittedByAnEarlierCopy() {
         assertThat(FileIngest.mayBeCommitted(ErrorCode.MEMORY_LIMIT)).isTrue();
@@ -120,7 +123,7 @@ class IngestLedgerTest {
         assertThat(IntStream.range(0, 40).filter(row -> last.done().has(row)).boxed())
                 .containsExactly(11, 13, 15, 17, 19, 20, 22, 24, 26, 28);
 
-        // The next one is refused too: what the one before it had done stays done.
+        // The second run also fails. Rows committed by the first run must still be skipped.
         IngestLedger next = new IngestLedger(last);
         next.open(rows(12), new @Nullable BitSet[] {bits(0)});
         next.committed(1, 0, 1, false);

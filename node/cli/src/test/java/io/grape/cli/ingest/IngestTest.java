@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files into one node of this process, by the command and by its parts. */
+/** Tests file import against an in-process node, through the command and through {@link FileIngest}. */
 class IngestTest {
     @TempDir
     static Path directory;
@@ -112,13 +112,13 @@ class IngestTest {
                         + "{\"id\":4,\"vector\":[1,1e60]}\nnothing\n{\"id\":6,\"vector\":[6,6],\"payload\":\""
                         + "x".repeat(70_000) + "\"}\n{\"id\":7,\"vector\":[7,7]}\n");
         assertThat(ingest(file, "some", "--create")).as("%s", err).isEqualTo(ExitCode.CHECK_FAILED);
-        assertThat(out.toString()).contains("2 points of 7 rows are in 'some'", "5 rows could not be used");
+        assertThat(out.toString()).contains("Imported 2 of 7 rows into 'some'", "Rejected 5 rows");
         assertThat(Files.readAllLines(directory.resolve("some.jsonl.some.rejects.jsonl")))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("\"row\":1,\"line\":2,\"id\":\"2\",\"code\":\"ZERO_VECTOR\""),
                         line -> assertThat(line).contains("DIMENSION_MISMATCH"),
                         line -> assertThat(line).contains("NOT_FINITE"),
-                        line -> assertThat(line).contains("\"line\":5", "MALFORMED_MESSAGE", "not JSON"),
+                        line -> assertThat(line).contains("\"line\":5", "MALFORMED_MESSAGE", "invalid JSON"),
                         line -> assertThat(line).contains("PAYLOAD_TOO_LARGE"));
         assertThat(client.collection("some").points()).isEqualTo(2);
     }
@@ -130,15 +130,15 @@ class IngestTest {
         assertThat(err.toString()).contains("UNKNOWN_COLLECTION");
         assertThat(ingest(directory.resolve("none.fvecs"), "absent")).isEqualTo(ExitCode.FAULT);
         assertThat(ingest(file, "absent", "--resume")).isEqualTo(ExitCode.CONFIGURATION);
-        assertThat(err.toString()).contains("no earlier run");
+        assertThat(err.toString()).contains("no import to resume");
         assertThat(ingest(file, "absent", "--resume", "--restart")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(ingest(file, "absent", "--max-search-p99", "2")).isEqualTo(ExitCode.USAGE);
         assertThat(ingest(file, "absent", "--in-flight", "129")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(ingest(file, "absent", "--batch", "0")).isEqualTo(ExitCode.CONFIGURATION);
-        assertThat(err.toString()).contains("--batch must be at least 1, not 0");
+        assertThat(err.toString()).contains("--batch must be at least 1, got 0");
         client.createCollection("three", 3, Metric.DOT);
         assertThat(ingest(file, "three")).isEqualTo(ExitCode.REFUSED);
-        assertThat(err.toString()).contains("DIMENSION_MISMATCH", "2 components", "is for 3");
+        assertThat(err.toString()).contains("DIMENSION_MISMATCH", "2 dimensions", "expects 3");
         Path torn = Files.write(directory.resolve("torn.fvecs"), new byte[] {2, 0, 0, 0, 1});
         assertThat(ingest(torn, "three")).isEqualTo(ExitCode.FAULT);
         assertThat(err.toString()).contains("DATA_CORRUPT", "torn.fvecs");
@@ -204,10 +204,10 @@ class IngestTest {
         try (GrapeClient writer = identity(4711, 1)) {
             assertThat(run(writer, killed, file, begin).run().batches()).isEqualTo(50);
         }
-        // Somebody changes a point meanwhile: written again, it would be as the file has it.
+        // Another client updates a point. Reapplying the import's write would revert it.
         client.upsert(killed, new PointBatch(2).add(777, new float[] {-1, -1}));
 
-        // The run knew nothing of its end: its checkpoint is the first one.
+        // Simulate a crash before any progress was checkpointed.
         try (GrapeClient writer = identity(4711, 1)) {
             IngestResult again = run(writer, killed, file, begin).run();
             assertThat(again.duplicates()).isEqualTo(50);
@@ -240,17 +240,17 @@ class IngestTest {
         assertThat(client.collection("other").points()).isEqualTo(10);
     }
 
-    /** Row 50 is damaged, so the first run ends there and its state file says that 50 rows are in. */
+    /** Row 50 is corrupt, so the first run fails with 50 rows checkpointed. */
     @Test
     void aCollectionThatWasDroppedAndMadeAnewIsNotTakenForTheOneThatHoldsTheFirstRows() throws IOException {
         byte[] bytes = InputFiles.fvecs(rows(100));
         bytes[50 * 12] = 3;
         Path file = Files.write(directory.resolve("twin.fvecs"), bytes);
         assertThat(ingest(file, "twin", "--create", "--batch", "10")).isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("The first 50 rows are in");
+        assertThat(err.toString()).contains("Progress is saved through the first 50 rows");
         client.dropCollection("twin");
         assertThat(ingest(file, "twin", "--create", "--batch", "10")).isEqualTo(ExitCode.CONFIGURATION);
-        assertThat(err.toString()).contains("--restart begins anew").doesNotContain("rows are in");
+        assertThat(err.toString()).contains("use --restart to start over").doesNotContain("Progress is saved");
         assertThat(ingest(file, "twin", "--batch", "10", "--restart")).isEqualTo(ExitCode.FAULT);
         assertThat(client.collection("twin").points()).isEqualTo(50);
     }
@@ -264,7 +264,7 @@ class IngestTest {
         try (GrapeClient writer = identity(99, 1)) {
             FileIngest refused = run(writer, gone, file, begin);
             org.assertj.core.api.Assertions.assertThatThrownBy(refused::run)
-                    .hasMessageContaining("The first 0 rows are in; run the same command again");
+                    .hasMessageContaining("the first 0 rows; run the same command again");
         }
         IngestCheckpoint next = IngestCheckpoint.load(directory.resolve("gone.state"));
         assertThat(next.clientId()).isNotEqualTo(99);

@@ -33,9 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes, and {@code grape ingest} as a fourth: SIGKILL to the ingester, to the leader and to a follower in the middle.
+ * Runs {@code grape ingest} against a three-process cluster and kills the importer, the leader and a follower with
+ * SIGKILL mid-import.
  *
- * <p>{@code -Dgrape.ingest.file=FILE.gvec} takes a larger file in, {@code -Dgrape.ingest.rate=N} at another rate.
+ * <p>Override the input with {@code -Dgrape.ingest.file=FILE.gvec} and the rate with {@code -Dgrape.ingest.rate=N}.
  */
 @Tag("slow")
 class KilledIngestSystemTest {
@@ -48,7 +49,7 @@ class KilledIngestSystemTest {
     private Path directory;
 
     @Test
-    @DisplayName("theFileIsInExactlyAfterTheIngesterTheLeaderAndAFollowerWereKilled (N=3, RF=3, groups=3, sync=force)")
+    @DisplayName("importsExactlyOnceDespiteImporterAndNodeCrashes (N=3, RF=3, groups=3, sync=force)")
     void theFileIsInExactlyAfterTheIngesterTheLeaderAndAFollowerWereKilled() throws Exception {
         Path file = Path.of(
                 System.getProperty("grape.ingest.file", Repository.wordFile().toString()));
@@ -92,7 +93,7 @@ class KilledIngestSystemTest {
                 assertThat(client.groupIds()).hasSize(3);
                 Map<Long, Long> last = versions(client, collection);
                 assertThat(written)
-                        .as("a point that was there before a kill has the version that it had then")
+                        .as("points written before a kill keep their versions")
                         .hasSizeGreaterThan(count / 2)
                         .allSatisfy((id, version) ->
                                 assertThat(last.get(id)).as("point %d", id).isEqualTo(version));
@@ -119,7 +120,7 @@ class KilledIngestSystemTest {
         command.addAll(List.of("--endpoints", String.join(",", cluster.endpoints())));
         command.addAll(List.of("--state", directory.resolve("state").toString()));
         command.addAll(List.of("--rejects", directory.resolve("rejects").toString()));
-        // Slow enough for the kills to come in between on any machine.
+        // Limit the rate so that the kills happen mid-import even on a fast machine.
         command.addAll(List.of("--max-rate", System.getProperty("grape.ingest.rate", "4000"), "--batch", "50"));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -128,7 +129,7 @@ class KilledIngestSystemTest {
     }
 
     private static void awaitPoints(GrapeClient client, Process ingester, int points) {
-        Await.until(points + " points, or the ingester's end", PATIENCE, () -> {
+        Await.until(points + " points, or the importer to exit", PATIENCE, () -> {
             return !ingester.isAlive() || client.collection("words").points() >= points;
         });
     }
@@ -142,7 +143,7 @@ class KilledIngestSystemTest {
             ReadBack.Result result = new ReadBack(words).check(client.node(nodeId), collection, all);
             assertThat(result.checked()).isEqualTo(words.count());
             assertThat(result.absent()).as("lost on node %d", nodeId).isEmpty();
-            assertThat(result.wrong()).as("different on node %d", nodeId).isEmpty();
+            assertThat(result.wrong()).as("mismatched on node %d", nodeId).isEmpty();
         }
     }
 }

@@ -17,7 +17,7 @@ class RejectFileTest {
     @TempDir
     private Path directory;
 
-    /** Returns what is told of the rows that cannot be used, from their ids on. */
+    /** Returns the id and code fields recorded for each rejected row. */
     private List<String> rejects(InputFormat format, String text) throws IOException {
         Path file = Files.writeString(directory.resolve("input"), text);
         Path told = directory.resolve(format + ".rejects");

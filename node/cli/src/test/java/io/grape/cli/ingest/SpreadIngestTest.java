@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files into one node of this process whose points are divided over three groups. */
+/** Tests file import against an in-process node with three data groups. */
 class SpreadIngestTest {
     private static final int ROWS = 1000;
 
@@ -109,7 +109,7 @@ class SpreadIngestTest {
         }
     }
 
-    /** How often each id was written to a collection, by the logs of all groups. */
+    /** Counts the upserts of each id in the logs of all groups. */
     static Map<Long, Integer> writesOf(GrapeClient client, int collectionId) {
         Map<Long, Integer> writes = new HashMap<>();
         for (int group : client.groupIds()) {
@@ -135,7 +135,7 @@ class SpreadIngestTest {
         assertThat(client.collection("killed").points()).isEqualTo(ROWS);
         client.upsert(killed, new PointBatch(2).add(990, new float[] {-1, -1}));
 
-        // The run knew nothing of its end: its last checkpoint is one within what the cluster remembers.
+        // Simulate a crash that left an older checkpoint, still within the deduplication window.
         long known = first.batches() / 4;
         IngestCheckpoint middle = begin.in(IngestLanes.of(client.shards().table()));
         long row = rowAfter(known, killed);
@@ -153,7 +153,7 @@ class SpreadIngestTest {
         assertThat(vector(killed, 990)).containsExactly(-1, -1);
     }
 
-    /** Cuts the file as a run does, and returns the row behind so many batches. */
+    /** Reproduces the importer's batching and returns the first row after the given number of batches. */
     private static long rowAfter(long batches, CollectionInfo collection) {
         IngestLanes lanes = IngestLanes.of(client.shards().table());
         int[] counts = new int[lanes.count()];
@@ -184,11 +184,11 @@ class SpreadIngestTest {
         int destination = table.groupOf(shard) % 3 + 1;
         client.shards().move(shard, destination);
         io.grape.cli.demo.cluster.Await.until(
-                "the shard has moved",
+                "the shard to migrate",
                 Duration.ofSeconds(30),
                 () -> client.shards().table().groupOf(shard) == destination);
 
-        // A run that was cut by the lanes before: some of its parts belong to two groups now.
+        // With the stale lanes, some writes now span two groups.
         IngestCheckpoint begin = IngestCheckpoint.begin("f", 815).in(before);
         IngestPlan plan = new IngestPlan(
                 file, InputFormat.FVECS, ReadOptions.DEFAULTS, "moved", 20, client.maxMessageLength(), 0);

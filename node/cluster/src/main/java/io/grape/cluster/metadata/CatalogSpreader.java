@@ -14,26 +14,26 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Tells the data groups that this node leads what group 0 knows, as far as it is applied here: each proposes the whole
- * catalog into its own log when group 0 has a newer one. Group 0's leader records what the cluster was formed with.
+ * Copies the catalog from the metadata group into the data groups that this node leads. When the locally applied
+ * catalog is newer than a data group's, the whole catalog is proposed to that group. On the metadata leader, this
+ * task also proposes the cluster's bootstrap entry.
  *
- * <p>Nothing is lost when a leader dies between group 0's entry and the data group's: whoever leads the data group next sees
- * the same difference. Nothing goes back: the entry names the revision, and an older one changes nothing. A group without a
- * leader gets it when it has one.
+ * <p>If a leader fails before its proposal commits, the next leader detects the same difference and proposes again.
+ * Each entry carries the catalog revision, and stale revisions are ignored.
  *
- * <p>Thread: the inbound agent's. Allocates when there is something to tell.
+ * <p>Confined to the inbound agent's thread. Allocates only when it proposes.
  */
 public final class CatalogSpreader implements InboundDuty {
     /**
-     * Before a proposal whose effect is not seen is made again in the same term: one that was taken is committed then, and the
-     * first store of a process takes seconds to make.
+     * Delay before an unapplied proposal is retried in the same term. The delay is long because an accepted proposal
+     * will commit anyway, and creating the first store in a process can take seconds.
      */
     private static final long AGAIN_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Before groups that knew all are asked again: one may have been founded since. */
+    /** Interval between checks once all groups are up to date, to detect newly created groups. */
     private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** More groups are asked less often, in proportion. */
+    /** The recheck interval is multiplied by the group count divided by this value, rounded up. */
     private static final int GROUPS_AN_ASKING = 256;
 
     private final HostedGroup metadata;
@@ -52,9 +52,9 @@ public final class CatalogSpreader implements InboundDuty {
     private long knownNs;
 
     /**
-     * @param groups    of this node
-     * @param cluster   group 0's
-     * @param proposals where the entries go
+     * @param groups the groups hosted on this node
+     * @param cluster state of the metadata group
+     * @param proposals proposes the entries
      */
     public CatalogSpreader(HostedGroups groups, ClusterState cluster, Proposals proposals) {
         List<HostedGroup> hosted = groups.data();
@@ -65,7 +65,7 @@ public final class CatalogSpreader implements InboundDuty {
         this.proposedTerm = new long[data.length];
         this.proposedNs = new long[data.length];
         this.shardCount = groups.router().table().shardCount();
-        // Until the cluster is formed the table is the first one, whatever there is room for here.
+        // Until bootstrap the router holds the initial table, which excludes this node's spare group slots.
         this.groupCount = groups.router().table().groupCount() - 1;
         this.proposals = proposals;
     }
@@ -105,7 +105,7 @@ public final class CatalogSpreader implements InboundDuty {
         return work;
     }
 
-    /** A leader that has not applied its predecessors' entries may believe that nothing was formed. */
+    /** A new leader must first apply the entries of earlier terms, which may include the bootstrap entry. */
     @HotPath
     private static boolean isReady(HostedGroup group) {
         return group.status().isLeader()

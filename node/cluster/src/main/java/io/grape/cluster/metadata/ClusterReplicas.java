@@ -16,8 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Group 0's record of replicas, and what it makes of the shard table: groups that serve are in it with the members that their leaders
- * named last. Thread: the apply agent's; {@link #view} and {@link #hash} are for any.
+ * The metadata group's replica placement state. Keeps the shard table consistent with it: every serving group is
+ * listed with the voters that its leader last reported.
+ *
+ * <p>Modified only by the apply agent. {@link #view} and {@link #hash} may be called from any thread.
  */
 final class ClusterReplicas {
     private final ReplicaTable record;
@@ -47,13 +49,13 @@ final class ClusterReplicas {
         publish();
     }
 
-    /** For a state that was written before there was this record. */
+    /** Derives the placement from the shard table, for saved state that predates the replica table. */
     void reset(ShardTable table) {
         record.reset(table);
         publish();
     }
 
-    /** A node that was removed is added again: that it was to be emptied before says nothing any more. */
+    /** Cancels any drain left over from before the node was removed. */
     void comesAgain(int nodeId) {
         if (record.cancelDrain(nodeId)) {
             publish();
@@ -66,11 +68,11 @@ final class ClusterReplicas {
     }
 
     /**
-     * Applies a command.
+     * Applies a placement command.
      *
-     * @param shards     the table
-     * @param migrations that are not finished
-     * @return the table afterwards; the same one if its groups stay as they are
+     * @param shards the current shard table
+     * @param migrations the unfinished migrations
+     * @return the updated table, or {@code shards} if its groups are unchanged
      */
     ShardTable apply(PlacementCommandDecoder command, ShardTable shards, List<MigrationTable.Entry> migrations) {
         if (!change(command, shards, migrations)) {
@@ -106,11 +108,14 @@ final class ClusterReplicas {
             case RESUME_GROUP -> record.resume(groupId);
             case PARK_GROUP -> isFree(groupId, shards, migrations) && record.park(groupId);
             case GIVE_UP_GROUP -> record.giveUp(groupId, index);
-            default -> throw new IllegalStateException("an unknown command about replicas of group " + groupId);
+            default -> throw new IllegalStateException("unknown placement action for group " + groupId);
         };
     }
 
-    /** Whether a group should still stand where a plan saw that it should; a person's wish names no such nodes. */
+    /**
+     * Returns whether the group's target nodes are still those that the plan was based on. An operator request passes
+     * an empty list, which always matches.
+     */
     private boolean isWanted(int groupId, List<Integer> seen) {
         GroupReplicas group = record.of(groupId);
         return seen.isEmpty() || (group != null && group.wanted().equals(seen));
@@ -126,7 +131,7 @@ final class ClusterReplicas {
         return nodes;
     }
 
-    /** A group that owns a shard, or may come to own one, stays in the table. */
+    /** Returns whether the group owns no shard and takes part in no migration, so that it may leave the table. */
     private static boolean isFree(int groupId, ShardTable shards, List<MigrationTable.Entry> migrations) {
         for (int shard = 0; shard < shards.shardCount(); shard++) {
             if (shards.groupOf(shard) == groupId) {
@@ -148,7 +153,7 @@ final class ClusterReplicas {
         }
         for (GroupReplicas group : view.groups()) {
             if (group.phase().isInTable()) {
-                // A command is about one group, and there may be a thousand others.
+                // Reuse unchanged entries: a command affects one group out of possibly thousands.
                 ShardGroup known = groups.size() < before.size() ? before.get(groups.size()) : null;
                 List<Integer> members = group.isReported() ? group.voters() : group.wanted();
                 if (known != null

@@ -30,26 +30,27 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What group 0 replicates beside the names of collections: what the cluster was formed with, and the shard table.
+ * The replicated state of the metadata group, apart from the catalog: the node registry, shard table, replica
+ * placement, migrations and rebalance run.
  *
  * <pre>
- * State v4, little-endian; v3 had no replicas
- * offset  size  field       meaning
- *      0     4  version     4
- *      4     4  formed      1 once the cluster is formed
- *      8     8  epoch       of the table
- *     16     4  shardCount  power of two
- *     20     *  nodes       see NodeRegistry
- *      +     4  groups      number
- *      +     *  group       int groupId, int members, int nodeId for each
- *      +   2*S  owners      group of each shard
- *      +   8*S  epochs      of each shard
- *      +   4+n  rebalance   length and bytes of RebalanceState
- *      +     *  replicas    bytes of ReplicaTable
- *      +     *  migrations  bytes of MigrationTable
+ * Format version 4, little-endian. Version 3 has no replicas field.
+ * offset  size  field         meaning
+ *      0     4  version       4
+ *      4     4  bootstrapped  1 once the bootstrap entry is applied
+ *      8     8  epoch         shard table epoch
+ *     16     4  shardCount    S, a power of two
+ *     20     *  nodes         see NodeRegistry
+ *      +     4  groupCount    number of groups
+ *      +     *  groups        per group: int groupId, int memberCount, int nodeId per member
+ *      +   2*S  owners        owning group of each shard
+ *      +   8*S  epochs        epoch of each shard
+ *      +   4+n  rebalance     length-prefixed RebalanceState
+ *      +     *  replicas      encoded ReplicaTable
+ *      +     *  migrations    encoded MigrationTable
  * </pre>
  *
- * <p>Thread: the apply agent's writes; the router that it feeds is for any.
+ * <p>Modified only by the apply agent. The router that it updates may be read from any thread.
  */
 public final class ClusterState implements GroupCommands {
     private static final int VERSION = 4;
@@ -68,15 +69,17 @@ public final class ClusterState implements GroupCommands {
     private volatile long rebalanceHash = Arrays.hashCode(rebalance.encode());
     private volatile boolean formed;
     private volatile NodeRegistry registry = NodeRegistry.EMPTY;
-    /** The table as the log has it; the router never goes back, this one may when a snapshot is loaded. */
+    /**
+     * The table as of the applied index. Unlike the router's table, it can move backwards when a snapshot is loaded.
+     */
     private ShardTable table;
 
-    /** @param router holds the first table, and is told of each newer one */
+    /** @param router supplies the initial shard table and receives every update */
     public ClusterState(ShardRouter router) {
         this(router, HandoffGuards.ALL);
     }
 
-    /** For simulations that take a guard out; everyone else has all of them. */
+    /** Allows simulations to disable individual safety checks. Production code enables all of them. */
     public ClusterState(ShardRouter router, HandoffGuards guards) {
         this.router = router;
         this.table = router.table();
@@ -85,22 +88,22 @@ public final class ClusterState implements GroupCommands {
         this.migrationsHash = migrations.hash();
     }
 
-    /** Returns whether the log says what the cluster was formed with. Any thread. */
+    /** Returns whether the bootstrap entry has been applied. Thread-safe. */
     public boolean isFormed() {
         return formed;
     }
 
-    /** Returns the nodes that were added and removed. Any thread. */
+    /** Returns the nodes added or removed since bootstrap. Thread-safe. */
     public NodeRegistry registry() {
         return registry;
     }
 
-    /** Returns where the replicas of the data groups stand and should stand. Any thread. */
+    /** Returns the current and target replica placement of the data groups. Thread-safe. */
     public ReplicaView replicas() {
         return replicas.view();
     }
 
-    /** Returns the nodes of the cluster, those that were removed left out, by ascending id. Any thread. */
+    /** Returns the ids of the current cluster members in ascending order. Thread-safe. */
     public List<Integer> nodes() {
         return router.table().groups().stream()
                 .filter(group -> group.groupId() == HostedGroups.METADATA)
@@ -110,7 +113,7 @@ public final class ClusterState implements GroupCommands {
                 .toList();
     }
 
-    /** Returns the newest shard table here. Any thread. */
+    /** Returns the latest shard table on this node. Thread-safe. */
     public ShardTable table() {
         return router.table();
     }
@@ -137,7 +140,7 @@ public final class ClusterState implements GroupCommands {
         return MemberConfig.isNode(nodeId, endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
     }
 
-    /** Every node holds group 0; where the data groups stand is planned. */
+    /** Every node replicates the metadata group. The members of data groups are chosen by the placement planner. */
     private void nameMember(int nodeId, boolean joins) {
         List<ShardGroup> groups = new ArrayList<>();
         for (ShardGroup group : table.groups()) {
@@ -156,7 +159,7 @@ public final class ClusterState implements GroupCommands {
         }
     }
 
-    /** Takes a newer table. Apply agent only. */
+    /** Installs a new shard table. Called only by the apply agent. */
     void install(ShardTable next) {
         table = next;
         router.install(next);
@@ -208,11 +211,11 @@ public final class ClusterState implements GroupCommands {
                 rebalance.begin(runId, moves);
             }
             case END -> rebalance.end(runId);
-            default -> throw new IllegalStateException("an unknown step of rebalancing " + runId);
+            default -> throw new IllegalStateException("unknown action for rebalance run " + runId);
         }
     }
 
-    /** Returns the plan that is being carried out, or was last. Any thread. */
+    /** Returns the current or most recent rebalance run. Thread-safe. */
     public RebalanceRun rebalance() {
         return rebalance.run();
     }
@@ -236,7 +239,7 @@ public final class ClusterState implements GroupCommands {
             case COMMIT -> install(migrations.commit(table, shard, id));
             case ABORT -> migrations.abort(shard, id);
             case FINISH -> migrations.finish(shard, id);
-            default -> throw new IllegalStateException("an unknown step of migration " + id + " of shard " + shard);
+            default -> throw new IllegalStateException("unknown action for migration " + id + " of shard " + shard);
         }
     }
 
@@ -247,17 +250,20 @@ public final class ClusterState implements GroupCommands {
         }
     }
 
-    /** Returns the last migration of each shard that has ever moved, by ascending shard. Any thread. */
+    /** Returns the latest migration of every shard that has had one, ordered by shard. Thread-safe. */
     public List<MigrationTable.Entry> migrations() {
         return published;
     }
 
-    /** Returns the migrations that are not finished, by ascending shard: the same list as long as none has changed. Any thread. */
+    /**
+     * Returns the unfinished migrations, ordered by shard. The same list is returned until a migration changes.
+     * Thread-safe.
+     */
     public List<MigrationTable.Entry> liveMigrations() {
         return live;
     }
 
-    /** Every node derives the first table from its own configuration: one that derived another must not go on. */
+    /** Each node derives the initial table from its own configuration, so a node whose settings differ must stop. */
     private void onForm(FormClusterDecoder form) {
         if (formed) {
             return;
@@ -271,10 +277,7 @@ public final class ClusterState implements GroupCommands {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster was formed with " + form.shardCount() + " shards, " + form.groupCount()
-                            + " groups and hash version " + form.hashVersion() + ", this node was started with "
-                            + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION
-                            + ": set cluster.shards and cluster.groups to what the cluster was formed with",
+                    "the cluster was bootstrapped with " + form.shardCount() + " shards, " + form.groupCount() + " groups and hash version " + form.hashVersion() + ", but this node was started with " + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION + ": set cluster.shards and cluster.groups to the cluster's values",
                     null);
         }
         formed = true;
@@ -353,7 +356,7 @@ public final class ClusterState implements GroupCommands {
         return new ShardTable(epoch, owners, epochs, groups);
     }
 
-    /** Returns the shard table in what {@link #save} returned. */
+    /** Extracts the shard table from state produced by {@link #save}. */
     public static ShardTable savedTable(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         in.position(2 * Integer.BYTES);
@@ -368,7 +371,7 @@ public final class ClusterState implements GroupCommands {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         int version = in.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_REPLICAS) {
-            throw new IllegalArgumentException("cluster state of version " + version + ", this one reads " + VERSION);
+            throw new IllegalArgumentException("unsupported cluster state version " + version + ", expected " + VERSION);
         }
         boolean wasFormed = in.getInt() == 1;
         long epoch = in.getLong();
@@ -392,16 +395,16 @@ public final class ClusterState implements GroupCommands {
     }
 
     /**
-     * Who begins with a snapshot or a backup never sees the entry that formed the cluster. The groups are not compared: a node that is restored
-     * alone must be told of those that were made since.
+     * A node that starts from a snapshot or backup never applies the bootstrap entry, so the shard count is checked
+     * here too. The group count is not: a node restored as the only member must be configured to include the groups
+     * created since bootstrap.
      */
     private void requireShards(int shardCount) {
         if (shardCount != table.shardCount()) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster was formed with " + shardCount + " shards, this node was started with "
-                            + table.shardCount() + ": set cluster.shards, and join or restore into an empty directory",
+                    "the cluster was bootstrapped with " + shardCount + " shards, but this node was started with " + table.shardCount() + ": correct cluster.shards, then join or restore into an empty directory",
                     null);
         }
     }

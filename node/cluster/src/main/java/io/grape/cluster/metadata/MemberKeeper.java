@@ -15,13 +15,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Brings the members of group 0, if this node leads it, to what its registry says: a node that was added becomes a learner, and a voter
- * once it has caught up; one that was removed leaves once it holds nothing else, and hands over first if it leads.
+ * Drives the metadata group's Raft membership towards the node registry while this node is its leader. An added node
+ * joins as a learner and is promoted once it has caught up. A removed node leaves once it hosts no data replicas,
+ * transferring leadership first if necessary.
  *
- * <p>One change at a time, each through Raft's own joint configuration, looked at again until it is done: whoever
- * leads next goes on where this leader stopped. Members of a group that nobody added or removed are left as they are.
+ * <p>Changes use joint consensus, one at a time, and are retried until they take effect, so a new leader resumes
+ * where the previous one stopped. Members that are not in the registry are left unchanged.
  *
- * <p>Thread: the pipeline's.
+ * <p>Confined to the pipeline thread.
  */
 public final class MemberKeeper implements Agent {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -34,10 +35,10 @@ public final class MemberKeeper implements Agent {
     private long nextNs;
 
     /**
-     * @param groups  of this node
-     * @param cluster group 0's, as far as it is applied here
-     * @param touched told of each group that something was done to, so that the pipeline looks at it
-     * @param clock   monotonic
+     * @param groups the local groups to reconcile
+     * @param cluster locally applied state of the metadata group
+     * @param touched receives the id of each modified group, so that the pipeline schedules it
+     * @param clock monotonic clock
      */
     public MemberKeeper(List<RaftGroup> groups, ClusterState cluster, IntConsumer touched, NanoClock clock) {
         this.touched = touched;
@@ -48,12 +49,13 @@ public final class MemberKeeper implements Agent {
     }
 
     /**
-     * Says how far the members of group 0 are from what is wanted. A node counts as a voter only once the change that makes it one is over and
-     * committed: until then the voters before it still need a majority of their own. Learners for which no vote is left are not named.
+     * Returns each node's role in the metadata group relative to the target membership. A node counts as a voter only
+     * once its promotion has committed and joint consensus has ended; until then the old voters still need their own
+     * majority. Learners that cannot be promoted because of the voter limit are omitted.
      *
-     * @param metadata group 0, on its leader
-     * @param nodes    that stay in the cluster
-     * @return by ascending node
+     * @param metadata the leader's replica of the metadata group
+     * @param nodes the nodes that remain in the cluster
+     * @return the roles, ordered by node id
      */
     public static Map<Integer, ReplicaRole> roles(RaftGroup metadata, List<Integer> nodes) {
         Membership members = metadata.committedMembership();
@@ -105,7 +107,7 @@ public final class MemberKeeper implements Agent {
         for (int nodeId : registry.nodes().keySet()) {
             boolean leaves = registry.isRemoved(nodeId);
             if (leaves && cluster.replicas().names(nodeId)) {
-                // It must hear what is wanted of the replicas that it still holds.
+                // The node still hosts replicas and must keep receiving placement updates for them.
                 continue;
             }
             Membership target = leaves ? without(members, nodeId) : with(members, nodeId);
@@ -124,7 +126,7 @@ public final class MemberKeeper implements Agent {
         return group.changeMembership(target, group.configurationIndex(), nowNs) > 0;
     }
 
-    /** A node that is no member becomes a learner, a learner becomes a voter. */
+    /** Adds the node as a learner, or promotes it if it already is one. */
     private static Membership with(Membership members, int nodeId) {
         List<Integer> voters = voters(members);
         List<Integer> learners = learners(members);
@@ -142,7 +144,7 @@ public final class MemberKeeper implements Agent {
         return Membership.of(voters, learners);
     }
 
-    /** The last voter stays. */
+    /** Removes the node, unless it is the last voter. */
     private static Membership without(Membership members, int nodeId) {
         List<Integer> voters = voters(members);
         List<Integer> learners = learners(members);

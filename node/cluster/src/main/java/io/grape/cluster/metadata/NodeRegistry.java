@@ -9,23 +9,24 @@ import java.util.TreeMap;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The nodes that were added to the cluster or removed from it since it was formed; the first members are in every node's
- * configuration. Immutable.
+ * The nodes added to or removed from the cluster since bootstrap. The initial members are listed in every node's
+ * configuration instead. Immutable.
  *
  * <pre>
- * Little-endian: int count, then by ascending id int nodeId, int endpointBytes (0 for a removed node), UTF-8 endpoint
+ * Little-endian: int count, then for each node in id order:
+ * int nodeId, int endpointLength (0 for a removed node), UTF-8 endpoint
  * </pre>
  *
- * @param nodes endpoint of each node that was added; "" for one that was removed
+ * @param nodes the endpoint of each added node, or an empty string for a removed node
  */
 public record NodeRegistry(Map<Integer, String> nodes) {
-    /** Nobody was added or removed. */
+    /** The registry of a cluster whose membership has never changed. */
     public static final NodeRegistry EMPTY = new NodeRegistry(Map.of());
 
-    /** In place of an endpoint. */
+    /** The endpoint value that marks a removed node. */
     private static final String REMOVED = "";
 
-    /** Nodes that are there; those that were removed are as many as there are numbers at most. */
+    /** Maximum number of added nodes. Removed nodes do not count and are bounded only by the id range. */
     private static final int MAX_NODES = 64;
 
     /** Copies the map. */
@@ -44,7 +45,7 @@ public record NodeRegistry(Map<Integer, String> nodes) {
         return endpoint != null && endpoint.isEmpty();
     }
 
-    /** Returns why a change is refused, or OK; one that was made already is OK. */
+    /** Returns OK if the change is valid or already applied, otherwise the reason for rejecting it. */
     ErrorCode judge(int nodeId, String endpoint) {
         boolean isFull = !endpoint.isEmpty() && !isAdded(nodeId) && added() >= MAX_NODES;
         boolean isElsewhere = isAdded(nodeId)
@@ -78,7 +79,7 @@ public record NodeRegistry(Map<Integer, String> nodes) {
         return at;
     }
 
-    /** Reads what {@link #encode} wrote, from a little-endian buffer. */
+    /** Decodes the output of {@link #encode} from a little-endian buffer. */
     static NodeRegistry decode(ByteBuffer in) {
         Map<Integer, String> nodes = new TreeMap<>();
         int count = in.getInt();

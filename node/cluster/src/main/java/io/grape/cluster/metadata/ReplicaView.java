@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the replicas of the data groups stand and should stand, as group 0 is applied here. Immutable; any thread.
+ * An immutable view of the current and target replica placement of the data groups, as applied on this node.
  *
- * @param groups by ascending id
- * @param drains nodes that are emptied, by ascending id
+ * @param groups the data groups, ordered by id
+ * @param drains the nodes being drained, ordered by id
  */
 public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
     public ReplicaView {
@@ -21,9 +21,9 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
         drains = List.copyOf(drains);
     }
 
-    /** Returns a group, or null if there is none of this id. */
+    /** Returns the group with the given id, or null if there is none. */
     public @Nullable GroupReplicas of(int groupId) {
-        // Numbers are given one after the other: it is almost always there.
+        // Fast path: group ids are assigned consecutively from 1.
         int place = groupId - 1;
         if (place >= 0 && place < groups.size() && groups.get(place).groupId() == groupId) {
             return groups.get(place);
@@ -36,7 +36,7 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
         return null;
     }
 
-    /** Returns the groups of a table that may own shards, by the table's order: those that retire may not. */
+    /** Returns the data groups that may own shards, in table order. Retiring groups are excluded. */
     public List<Integer> owners(ShardTable table) {
         return table.groups().stream()
                 .map(ShardGroup::groupId)
@@ -44,23 +44,23 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
                 .toList();
     }
 
-    /** Returns whether the shards of a group are to go to other groups. */
+    /** Returns whether the group is retiring, which means that its shards must migrate to other groups. */
     public boolean isRetiring(int groupId) {
         GroupReplicas group = of(groupId);
         return group != null && group.phase() == GroupPhase.RETIRING;
     }
 
-    /** Returns whether the shards of any group are to go to other groups. */
+    /** Returns whether any group is retiring. */
     public boolean isAnyRetiring() {
         return groups.stream().anyMatch(group -> group.phase() == GroupPhase.RETIRING);
     }
 
-    /** Returns whether a replica of any data group stands on the node, or is to stand there. */
+    /** Returns whether the node hosts, or has been assigned, a replica of any data group. */
     public boolean names(int nodeId) {
         return groups.stream().anyMatch(group -> group.names(nodeId));
     }
 
-    /** Returns whether the node is being emptied. */
+    /** Returns whether the node is being drained. */
     public boolean isDraining(int nodeId) {
         return drains.stream().anyMatch(drain -> drain.nodeId() == nodeId);
     }

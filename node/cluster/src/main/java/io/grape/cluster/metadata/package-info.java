@@ -1,16 +1,17 @@
 /**
- * The Raft groups that a node holds: what each one replicates beside points, and what keeps them in step with group 0.
+ * The state of the metadata group, and the tasks that propagate it to the data groups and to Raft membership.
  *
  * <pre>
- *  group 0   names of collections, shard table      (ClusterState)   its log is the only arbiter
+ *  metadata group (0)   catalog, shard table                  (ClusterState)   the source of truth
  *     |  applied on every node
  *     v
- *  CatalogSpreader: whoever leads a data group proposes what group 0 says into it
+ *  CatalogSpreader: each data group's leader proposes the catalog to its own log
  *     v
- *  group 1..G   points, clients, shards it owns     (OwnedShards)    judged by its own log alone
+ *  data groups (1..G)   points, client sessions, owned shards (OwnedShards)    depend only on their own log
  * </pre>
  *
- * <p>A data group never looks at group 0 when it applies an entry: replicas would differ by how far each has applied group 0.
+ * <p>A data group never reads the metadata group while applying an entry. Nodes apply the metadata log at different
+ * times, so doing so would make replicas diverge.
  */
 @NullMarked
 package io.grape.cluster.metadata;

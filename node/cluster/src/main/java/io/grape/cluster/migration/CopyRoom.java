@@ -4,13 +4,15 @@ import io.grape.shards.migration.HandoffLimits;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * What the copies of all shards on their way take together. A plan keeps within the room for one copy by itself; moves that people ask for
- * know nothing of each other. Any node may hold every destination, so there is one sum, of the largest round that was seen of each.
+ * Limits the total bytes staged by concurrent migrations. A rebalance plan keeps itself within the size limit of a
+ * single copy, but manual migrations are not coordinated. One node may host every destination group, so the budget is
+ * cluster-wide. Each shard is charged for its largest observed copy round.
  *
- * <p>A new leader of group 0 counts from the rounds that it sees. Thread: the inbound agent's.
+ * <p>A new metadata leader rebuilds the total from the rounds that it observes. Confined to the inbound agent's
+ * thread.
  */
 final class CopyRoom {
-    /** Of the largest size: a plan's, and as much again. */
+    /** The budget in maximum-size copies: one for a rebalance plan and one for manual migrations. */
     static final int COPIES = 2;
 
     private final HandoffLimits limits;
@@ -21,7 +23,10 @@ final class CopyRoom {
         this.limits = limits;
     }
 
-    /** Notes that so many chunks of a round have arrived, and returns whether there is room. If not, the copy is to go and counts no more. */
+    /**
+     * Grows the shard's reservation to cover {@code chunks} chunks. If that exceeds the budget, releases the
+     * reservation and returns false, and the caller must abort the migration.
+     */
     boolean take(int shard, int chunks) {
         long more = limits.leastBytesOf(chunks) - bytesByShard.get(shard);
         if (more <= 0) {
@@ -36,7 +41,7 @@ final class CopyRoom {
         return true;
     }
 
-    /** A shard has no copy any more. */
+    /** Releases the shard's reservation. */
     void giveBack(int shard) {
         bytes -= bytesByShard.remove(shard);
     }

@@ -7,7 +7,7 @@ import io.grape.store.migration.ShardSource;
 import io.grape.store.state.Catalog;
 import java.util.Map;
 
-/** This node's replica of a group as the source of a hand-off. */
+/** Exposes a local replica as the source of a shard migration. */
 record GroupSource(HostedGroup group, OwnedShards shards) implements ShardSource {
     @Override
     public Catalog catalog() {

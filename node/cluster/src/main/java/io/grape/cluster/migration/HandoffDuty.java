@@ -34,20 +34,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings hand-offs on, on every node: of each migration it looks at what group 0, the source and the destination have applied
- * here, asks {@link HandoffCoordinator} for the next step, and proposes it if this node leads the group that the step is for.
+ * Drives shard migrations on every node. For each migration it reads the applied state of the metadata, source and
+ * destination groups, gets the next step from {@link HandoffCoordinator}, and proposes the step if this node leads
+ * the group to which it applies.
  *
- * <p>There is no coordinator to lose: whoever leads a group next sees the same records. What a node sees may be old; then it proposes what
- * does not apply any more, and nothing happens. Whoever leads the destination reads the rows from its own replica of the source; where
- * it has none, the source's leader sends them to it ({@link HandoffPeers}).
+ * <p>There is no central coordinator: a new leader derives the same step from the replicated state. A step derived
+ * from stale state is ignored when applied. The destination's leader reads rows from its local replica of the source.
+ * If it has none, the source's leader sends them (see {@link HandoffPeers}).
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the inbound agent's thread.
  */
 public final class HandoffDuty implements InboundDuty {
     private static final Logger LOG = LoggerFactory.getLogger(HandoffDuty.class);
     /**
-     * Between two looks, and as long again for every {@value #SHARDS_A_LOOK} shards that are looked at. Those that writes wait for have looks of
-     * their own in between: they are few, and have seven steps to go.
+     * Base poll interval, added once more for every {@value #SHARDS_A_LOOK} shards polled. Sealed shards block writes
+     * for seven more steps, so they are also polled on their own, shorter interval.
      */
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -66,10 +67,10 @@ public final class HandoffDuty implements InboundDuty {
     private final SealWaves waves = new SealWaves(ProposedSteps.AGAIN_NS);
     private final Map<Integer, ShardWish> wishes = new HashMap<>();
     private final ProposedSteps sent = new ProposedSteps();
-    /** What was going on when it was looked at last. */
+    /** The unfinished migrations as of the last poll. */
     private List<MigrationTable.Entry> live = List.of();
 
-    /** By shard, the migration that somebody wants ended; the next one of the shard is another matter, whoever began it. */
+    /** Maps a shard to the id of the migration to abort, so that later migrations of the shard are unaffected. */
     private final Long2LongHashMap givenUp = new Long2LongHashMap(-1);
 
     private final IntHashSet sealed = new IntHashSet();
@@ -79,12 +80,12 @@ public final class HandoffDuty implements InboundDuty {
     private volatile long alarms;
 
     /**
-     * @param groups    of this node
-     * @param cluster   group 0's
-     * @param proposals where commands go
-     * @param limits    when a shard is sealed, and when a migration is given up
-     * @param meter     how fast chunks may go, and where the waits of writes are noted
-     * @param network   the way to other nodes
+     * @param groups the groups hosted on this node
+     * @param cluster state of the metadata group
+     * @param proposals proposes the commands
+     * @param limits thresholds for sealing a shard and for aborting a migration
+     * @param meter throttles chunks and records how long writes are blocked
+     * @param network sends messages to other nodes
      */
     public HandoffDuty(
             HostedGroups groups,
@@ -105,13 +106,14 @@ public final class HandoffDuty implements InboundDuty {
     }
 
     /**
-     * Asks for a shard to be handed over. What group 0's log does not say yet is proposed again; a newer wish for a shard takes the
-     * place of an older one.
+     * Requests the migration of a shard. The proposal is retried until the metadata group applies it. A new request
+     * replaces any pending request for the same shard.
      *
-     * @param destination group that is to take it, or -1 to give up the migration that is going on
-     * @param told        hears when group 0's log says so
-     * @return OK when this node leads group 0 and has taken it up, and the rest is told; NOT_LEADER, BACK_PRESSURE while the shard is on
-     *     its way elsewhere, or INVALID_CONFIGURATION for a shard or a group that there is not
+     * @param destination the destination group, or -1 to abort the current migration
+     * @param told receives the outcome of an accepted request
+     * @return OK if accepted; NOT_LEADER if this node does not lead the metadata group; BACK_PRESSURE if the leader
+     *     is not ready or the shard is migrating elsewhere; INVALID_CONFIGURATION if the shard or group does not
+     *     exist
      */
     public ErrorCode request(int shard, int destination, ShardMoves.Told told) {
         ShardTable table = groups.router().table();
@@ -142,7 +144,9 @@ public final class HandoffDuty implements InboundDuty {
                         && groups.router().table().groups().stream().anyMatch(group -> group.groupId() == groupId));
     }
 
-    /** Returns how often a destination was seen to own other rows than it had compared. Any thread. */
+    /**
+     * Returns how many times a destination's installed rows differed from the rows that it had verified. Thread-safe.
+     */
     public long alarms() {
         return alarms;
     }
@@ -264,12 +268,12 @@ public final class HandoffDuty implements InboundDuty {
         }
         if (destination.isLed() && source.local() != null) {
             int work = copies.send(entry, source.local(), here, groups.nodeId(), nowNs);
-            // Behind the last chunk in the same log: it need not have been applied.
+            // VERIFY follows the last chunk in the same log, so there is no need to wait for the chunk to be applied.
             return copies.isLastProposed(entry.shard())
                     ? work + propose(HandoffStep.VERIFY, entry, source, destination, nowNs)
                     : work;
         }
-        // Its leader has no replica of the source, so the source's sends the rows.
+        // If the destination's leader has no replica of the source, the source's leader sends the rows.
         int to = destination.leaderNodeId();
         boolean isSender = source.isLed()
                 && !destination.isLed()
@@ -283,8 +287,9 @@ public final class HandoffDuty implements InboundDuty {
     }
 
     /**
-     * A copy lies on the heap of every replica of the destination, and again after each start. Only who may abort judges: another node
-     * with less heap would stand still where the rest go on, perhaps with the shard sealed.
+     * Requests an abort if the staged copy exceeds a heap limit. Every destination replica holds the copy on its
+     * heap, even after a restart. Only the metadata leader checks the limits, because only it can abort: another node
+     * with a smaller heap would stall the migration, possibly with the shard sealed.
      */
     private boolean isTooLarge(MigrationTable.Entry entry, ShardViews here) {
         long id = entry.migration().migrationId();
@@ -296,23 +301,24 @@ public final class HandoffDuty implements InboundDuty {
         long mib = limits.maxCopyBytes() >> 20;
         String why;
         if (limits.isTooLarge(chunks)) {
-            why = "it has more than the " + mib + " MiB that a copy may take of the heap; raise -Xmx on all nodes";
+            why = "the staged copy exceeds the heap limit of " + mib + " MiB; raise -Xmx on all nodes";
         } else if (!room.take(entry.shard(), chunks)) {
-            why = "the copies of all shards may take " + CopyRoom.COPIES * mib
-                    + " MiB of the heap; move fewer at a time";
+            why = "the staged copies exceed the total heap limit of " + CopyRoom.COPIES * mib + " MiB; migrate fewer shards at a time";
         } else {
             return false;
         }
         givenUp.put(entry.shard(), id);
         LOG.warn(
-                "shard={} stays with group={}: {}",
+                "Aborting migration: shard={} source={}: {}",
                 entry.shard(),
                 entry.migration().source(),
                 why);
         return true;
     }
 
-    /** The source has applied nothing since the last round: another one would copy nothing. */
+    /**
+     * Returns whether the source has applied nothing since the last copy round, so that another round would be empty.
+     */
     private static boolean isQuiet(SeenShard source, ShardViews here) {
         return here.destination().rounds() > 0
                 && source.views().source().holding().sealedFor() == 0
@@ -327,7 +333,7 @@ public final class HandoffDuty implements InboundDuty {
         boolean again = sent.isRepetition(entry, step);
         int from = entry.migration().source();
         int to = entry.migration().destination();
-        // The commit has made it one higher; the table here is at least as new as the record that says so.
+        // The commit increments the epoch, and the local table is at least as recent as the migration entry.
         long epoch = groups.router().table().shardEpoch(entry.shard());
         boolean offered = switch (step) {
             case IMPORT_BEGIN -> leads(to) && proposals.handoff(to, HandoffAction.IMPORT_BEGIN, entry, epoch);
@@ -338,7 +344,7 @@ public final class HandoffDuty implements InboundDuty {
                 leads(to)
                         && knowsCollections(source, destination)
                         && proposals.verify(to, entry, sealed(entry, source, destination, again));
-            // The commit stands behind it in the same log.
+            // COMMIT follows READY in the same log, so both can be proposed together.
             case READY ->
                 leads(HostedGroups.METADATA)
                         && proposals.migration(MigrationAction.READY, entry)
@@ -361,13 +367,12 @@ public final class HandoffDuty implements InboundDuty {
         return offered ? 1 : 0;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean alarm(MigrationTable.Entry entry, boolean again) {
         if (!again) {
             alarms++;
             LOG.error(
-                    "shard={} migration={} from={} to={}: the new owner's rows are not those that it compared; the old"
-                            + " owner stays sealed and keeps its rows",
+                    "Migration halted: shard={} migration={} source={} destination={}: the installed rows" + " differ from the verified rows; the source stays sealed and keeps its rows",
                     entry.shard(),
                     entry.migration().migrationId(),
                     entry.migration().source(),
@@ -377,16 +382,17 @@ public final class HandoffDuty implements InboundDuty {
     }
 
     /**
-     * Whether the destination has heard of every collection that the source has: rows of one that it does not know could not be
-     * made its own. The catalog is on its way to it in any case.
+     * Returns whether the destination's catalog is at least as recent as the source's. Rows of an unknown collection
+     * cannot be installed, so verification waits for catalog propagation.
      */
     private static boolean knowsCollections(SeenShard source, SeenShard destination) {
         return destination.catalogRevision() >= source.catalogRevision();
     }
 
     /**
-     * Returns what the copy is to be compared with: what the source has, or something that no copy comes to where the destination has no room
-     * for it, so that the migration is given up. Once group 0 has committed, the rows must find room in every replica.
+     * Returns the source view against which the staged copy is verified. If the destination lacks capacity, the
+     * digest is replaced by one that never matches, which aborts the migration. Capacity is checked now because every
+     * replica must accept the rows once the metadata group commits.
      */
     private static SourceView sealed(
             MigrationTable.Entry entry, SeenShard source, SeenShard destination, boolean again) {
@@ -397,8 +403,7 @@ public final class HandoffDuty implements InboundDuty {
         }
         if (!again) {
             LOG.warn(
-                    "shard={} stays with group={}: the stores of group={} have no room for it; raise limits.budget-mib"
-                            + ", make room on the disk or delete points",
+                    "Aborting migration: shard={} source={} destination={}: insufficient capacity;" + " raise limits.budget-mib, free disk space or delete points",
                     entry.shard(),
                     entry.migration().source(),
                     entry.migration().destination());
@@ -407,9 +412,10 @@ public final class HandoffDuty implements InboundDuty {
     }
 
     /**
-     * Whether any collection could take all that is coming in: whose points they are is not known here.
+     * Returns whether every collection could hold all incoming rows, since their split between collections is unknown
+     * here.
      *
-     * @param last rows of the shard at hand, whose last chunk may not have been applied
+     * @param last row count of this shard, whose last chunk may not have been applied yet
      */
     private static boolean hasRoom(StateMachine destination, long last) {
         long bytes = destination.commands().arrivingBytes();
@@ -428,9 +434,9 @@ public final class HandoffDuty implements InboundDuty {
     }
 
     /**
-     * Takes what another node says of a hand-off.
+     * Handles a migration report or chunk from another node.
      *
-     * @return false when there is no room now and it is to be offered again
+     * @return false if back-pressured, in which case the caller must retry
      */
     public boolean onPeerFrame(int templateId, DirectBuffer message, int offset, int length, long nowNs) {
         if (templateId == HandoffViewDecoder.TEMPLATE_ID) {

@@ -26,26 +26,28 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets hand-offs go on between groups that share no node: whoever leads one of the two groups tells the nodes without a replica of it
- * how far the shard is there, and hears the same of the other group.
+ * Exchanges migration reports, so that shards can migrate between groups that share no node. The leaders of the
+ * source and destination groups each report the shard's state to the nodes that have no replica of their group.
  *
- * <p>What is told is what the group's log made of the shard, so it is true of some moment whoever hears it and whenever; who acts on one that is
- * old proposes what does not apply any more. A view is of one migration, so none outlives it. Where every node holds every group
- * nothing is sent. At most a view a millisecond leaves for each shard that moves, and ever fewer while nothing happens.
+ * <p>A report contains only applied state, so it may be stale but is never wrong, and a step derived from a stale
+ * report is ignored. Reports are discarded when their migration ends. Nothing is sent if every node hosts every
+ * group. At most one report per millisecond is sent for each shard, with backoff while its state is unchanged.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the inbound agent's thread.
  */
 final class HandoffPeers {
-    /** A node that is alone. */
+    /** The sender for a single-node cluster. */
     static final PeerSender NOBODY = (nodeId, message, offset, length) -> false;
 
-    /** What was lost on its way is told again, and an index that rises alone is worth no more. */
+    /**
+     * Interval for resending a report in case it was lost. A change to the applied index alone also waits this long.
+     */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** That doubles while nothing changes: fifty shards may wait for their wave for many seconds. */
+    /** The interval doubles up to this limit while nothing changes, since many shards may wait seconds for cutover. */
     private static final long LONGEST_AGAIN_NS = 8 * AGAIN_NS;
 
-    /** In its place, where a node could not be sent to just now. */
+    /** Replaces the resend interval after a failed send. */
     private static final long UNSENT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final HostedGroups groups;
@@ -72,20 +74,19 @@ final class HandoffPeers {
         this.peers = peers;
     }
 
-    /** A shard in a group, as a key. */
     private static long place(int groupId, int shard) {
         return Hashing.compoundKey(groupId, shard);
     }
 
-    /** Returns what is known of a shard in a group, or null if nothing is. */
+    /** Returns the shard's state in a group, from the local replica or the latest report, or null if neither exists. */
     @Nullable
     SeenShard see(MigrationTable.Entry entry, int groupId) {
         HostedGroup group = groups.get(groupId);
         boolean isKept =
                 group != null && (groups.serves(groupId) || group.status().isLeader());
         if (group != null && isKept && group.state().commands() instanceof OwnedShards shards) {
-            // First: the collections must not be older than a seal that is seen, or rows of one that came before it
-            // would be lost.
+            // Read the views first. If the catalog revision were older than an observed seal, rows of a collection
+            // created before the seal could be lost.
             ShardViews views = shards.views(entry.shard());
             return new SeenShard(
                     group,
@@ -98,7 +99,7 @@ final class HandoffPeers {
         return last != null && last.migrationId() == entry.migration().migrationId() ? last.seen() : null;
     }
 
-    /** Returns whether a node holds a replica of a group by the table. */
+    /** Returns whether the shard table lists the node as a member of the group. */
     boolean holds(int nodeId, int groupId) {
         return members(groupId).contains(nodeId);
     }
@@ -112,7 +113,7 @@ final class HandoffPeers {
         return List.of();
     }
 
-    /** Tells those who cannot see it how far a shard is in a group that this node leads. */
+    /** If this node leads the group, reports the shard's state to the nodes that have no replica of it. */
     void tell(MigrationTable.Entry entry, int groupId, SeenShard seen, long nowNs) {
         HostedGroup group = seen.local();
         if (group == null || !group.status().isLeader()) {
@@ -142,7 +143,10 @@ final class HandoffPeers {
                 place, new Told(id, seen.views(), nowNs + (isSent ? pauseNs : UNSENT_NS), isSent ? pauseNs : AGAIN_NS));
     }
 
-    /** The other nodes without a replica of a group: asked for each shard at each look, and another answer with another table only. */
+    /**
+     * Returns the other nodes that have no replica of the group. Cached per table epoch, because every poll needs it
+     * for each shard.
+     */
     private List<Integer> outside(int groupId) {
         long epoch = groups.router().table().epoch();
         if (epoch != outsideEpoch) {
@@ -170,7 +174,7 @@ final class HandoffPeers {
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    /** Hears a view; one that is older than what is known is dropped. */
+    /** Stores a received report, unless it is stale. */
     void heard(DirectBuffer message, int offset) {
         decoder.wrapAndApplyHeader(message, offset, header);
         long place = place(decoder.groupId(), decoder.shard());
@@ -190,7 +194,7 @@ final class HandoffPeers {
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
         decoder.getView(bytes, 0, length);
         if (!ShardViews.isReadable(bytes, 0, length)) {
-            // Of another version: without a view this node waits, and does nothing wrong.
+            // Unsupported encoding version. Ignoring the report is safe: this node waits until it has one.
             return;
         }
         int leader = from;
@@ -203,7 +207,7 @@ final class HandoffPeers {
         heard.put(place, new Heard(id, newestTerm, new SeenShard(null, leader, index, revision, views)));
     }
 
-    /** A view of a migration that is over, or that this node has not heard of yet, is not kept. */
+    /** Returns false for a migration that has finished or whose start has not been applied locally. */
     private boolean isLive(int shard, long migrationId) {
         for (MigrationTable.Entry entry : cluster.liveMigrations()) {
             if (entry.shard() == shard) {
@@ -213,7 +217,10 @@ final class HandoffPeers {
         return false;
     }
 
-    /** Returns the group that a chunk from another node is for, or -1 if this node does not lead it or the migration is over. */
+    /**
+     * Returns the destination group of a received chunk, or -1 if this node does not lead it or the migration has
+     * ended.
+     */
     int destinationOf(DirectBuffer message, int offset) {
         chunk.wrapAndApplyHeader(message, offset, header);
         for (MigrationTable.Entry entry : cluster.liveMigrations()) {
@@ -228,7 +235,7 @@ final class HandoffPeers {
         return -1;
     }
 
-    /** A migration is over. */
+    /** Discards the reports of a finished migration. */
     void forget(MigrationTable.Entry entry) {
         if (!heard.isEmpty() || !told.isEmpty()) {
             long source = place(entry.migration().source(), entry.shard());

@@ -20,10 +20,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Encodes the commands of hand-offs and proposes them. Those that tell one group the same of several shards wait for {@link #flush} and are
- * one entry of its log: it is forced once, and the rows of all its shards are found in one pass. Chunks go at once, and so before them.
+ * Encodes and proposes migration commands. Commands with the same group and action are batched into one log entry
+ * until {@link #flush}, so that they share one fsync and one scan of the rows. Chunks are proposed immediately and
+ * therefore precede any batched commands.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the inbound agent's thread.
  */
 final class HandoffProposals {
     private static final int ACTION_BITS = 8;
@@ -35,10 +36,10 @@ final class HandoffProposals {
     private final MigrationCommandEncoder migration = new MigrationCommandEncoder();
     private final HandoffCommandEncoder handoff = new HandoffCommandEncoder();
     private final ImportChunkEncoder chunk = new ImportChunkEncoder();
-    /** By group, then by action: what group 0 is told first of a shard stands first. */
+    /** Sorted by group and then by action, so that a shard's metadata commands are proposed in protocol order. */
     private final TreeMap<Integer, Together> waiting = new TreeMap<>();
 
-    /** Commands of one action for one group, one behind the other. */
+    /** Concatenated commands with the same group and action. */
     private static final class Together {
         private final ExpandableArrayBuffer commands = new ExpandableArrayBuffer(1 << 10);
         private int count;
@@ -61,7 +62,9 @@ final class HandoffProposals {
         this.network = network;
     }
 
-    /** Proposes what has been waiting; what there is no room for goes on waiting. Returns the entries proposed. */
+    /**
+     * Proposes the pending batches and returns the number of entries proposed. Back-pressured batches remain pending.
+     */
     int flush() {
         int offered = 0;
         for (Map.Entry<Integer, Together> each : waiting.entrySet()) {
@@ -149,12 +152,12 @@ final class HandoffProposals {
         return proposals.offer(groupId, buffer, encode(of, rows, length));
     }
 
-    /** Sends a chunk to the node that leads its group; one that gets lost stalls the round, which is begun again. */
+    /** Sends a chunk to the destination's leader. If the chunk is lost, the round stalls and is restarted. */
     boolean chunkTo(int nodeId, ChunkHeader of, DirectBuffer rows, int length) {
         return network.send(nodeId, buffer, 0, encode(of, rows, length));
     }
 
-    /** Proposes a command that came from another node. */
+    /** Proposes a command received from another node. */
     boolean forward(int groupId, DirectBuffer message, int offset, int length) {
         buffer.putBytes(0, message, offset, length);
         return proposals.offer(groupId, buffer, length);

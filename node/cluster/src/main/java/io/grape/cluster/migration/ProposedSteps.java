@@ -7,11 +7,14 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step that this node last proposed for each shard, and when it may do so again. One whose effect is not seen was lost with a leadership, or waits
- * for a state machine that is behind; there each copy stands before the next step, so the pause doubles. Thread: the inbound agent's.
+ * Tracks the last migration step proposed for each shard and when to retry it. An unapplied step was either lost in a
+ * leader change or is queued for a lagging state machine. In the second case each duplicate delays the next step, so
+ * retries back off exponentially.
+ *
+ * <p>Confined to the inbound agent's thread.
  */
 final class ProposedSteps {
-    /** Before the first repetition. */
+    /** Delay before the first retry. */
     static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long LONGEST_AGAIN_NS = 4 * AGAIN_NS;
@@ -35,7 +38,7 @@ final class ProposedSteps {
         byShard.put(entry.shard(), new Proposed(step, entry.migration().migrationId(), nowNs, pauseNs));
     }
 
-    /** The shard's migration is over. */
+    /** Discards the state of a shard whose migration has finished. */
     void forget(int shard) {
         byShard.remove(shard);
     }

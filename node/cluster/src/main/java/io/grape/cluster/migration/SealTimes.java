@@ -6,13 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * For how long writes to shards waited, as this node saw its replicas of both groups: from the seal until the destination took writes, or the
- * source went on. As fine as the looks of {@link HandoffDuty}, a millisecond.
+ * Measures how long migrations block writes: from the seal until the destination opens the shard or the source
+ * unseals it. The resolution is the poll interval of {@link HandoffDuty}, about one millisecond.
  *
- * <p>A seal counts where the source or the destination was led at some moment of it, because that is where writes wait. Another replica may be reading a log
- * of long ago, at whatever pace.
+ * <p>A seal is recorded only if this node led the source or destination at some point during it, because writes wait
+ * at the leader. A follower may be replaying old entries, so its timings are meaningless.
  *
- * <p>Thread: the inbound agent's writes; any reads.
+ * <p>Updated only on the inbound agent's thread, and readable from any thread.
  */
 public final class SealTimes {
     private final Int2ObjectHashMap<Open> open = new Int2ObjectHashMap<>();
@@ -24,10 +24,10 @@ public final class SealTimes {
     private record Open(long migrationId, long sinceNs, boolean hasLed) {}
 
     /**
-     * Looks at a shard that is being handed over.
+     * Records the current state of a migrating shard.
      *
-     * @param isWaiting whether the source is sealed, or the destination owns the shard and takes no writes yet
-     * @param leads     whether this node leads one of the two groups
+     * @param isWaiting whether the source is sealed, or the destination owns the shard but does not accept writes yet
+     * @param leads whether this node leads the source or the destination
      */
     void saw(int shard, long migrationId, boolean isWaiting, boolean leads, long nowNs) {
         Open since = open.get(shard);
@@ -49,7 +49,7 @@ public final class SealTimes {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void close(int shard, long durationNs) {
         last.put(shard, durationNs);
         sumNs += durationNs;
@@ -57,24 +57,24 @@ public final class SealTimes {
         maxNs = Math.max(maxNs, durationNs);
     }
 
-    /** Returns for how long writes to a shard waited the last time that it was sealed; 0 if it was not. */
+    /** Returns the duration of the shard's most recent seal, or 0 if it was never sealed. */
     public long lastNs(int shard) {
         return last.getOrDefault(shard, 0L);
     }
 
-    /** Returns the sum of all waits, nanoseconds. */
+    /** Returns the total duration of all completed seals. */
     @HotPath
     public long sumNs() {
         return sumNs;
     }
 
-    /** Returns how often a shard was sealed and went on. */
+    /** Returns the number of completed seals. */
     @HotPath
     public long count() {
         return count;
     }
 
-    /** Returns the longest wait, nanoseconds. */
+    /** Returns the duration of the longest seal. */
     @HotPath
     public long maxNs() {
         return maxNs;

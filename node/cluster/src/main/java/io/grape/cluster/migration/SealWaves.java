@@ -10,36 +10,37 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the shards that leave a group be sealed together: while some are sealed the others wait, and then go all at once, as entries do that
- * wait for a force of the disk. Sealed one by one, so many would change their owner at so many moments that whoever reads a whole
- * collection would meet one of them nearly always.
+ * Batches the cutover of shards that leave the same group, in the manner of group commit: while one batch is sealed,
+ * other shards wait for the next. Sealing shards one by one would change ownership so often that almost every
+ * collection-wide read would overlap a change.
  *
- * <p>A hand-off has some fifteen entries of three logs, whatever the shard holds, so many small shards take the processors from clients where a limit
- * on bytes does nothing. Where there are clients, waves begin small and have pauses between them. They grow as a window of TCP does (Chiu and Jain
- * 1989: additive increase, multiplicative decrease), and the sign of congestion is that clients wait longer than usual, or that the last wave itself was
- * slow. The second needs nothing to compare with, which a node that has just joined does not have.
+ * <p>A migration costs about fifteen entries across three logs regardless of shard size, so a byte rate limit does
+ * not stop many small shards from taking CPU time away from clients. Under client load, batches therefore start small
+ * and are separated by pauses. Their size follows additive increase, multiplicative decrease (Chiu and Jain, 1989).
+ * Congestion is signalled by elevated client latency or by a slow previous batch. The second signal also works on a
+ * new node that has no latency baseline.
  *
- * <p>What it keeps is a matter of pace, so nothing is lost with it. Thread: the inbound agent's.
+ * <p>The state affects only pacing and is not persisted. Confined to the inbound agent's thread.
  */
 final class SealWaves {
-    /** Shards of one wave: an entry of a log seals, reads and deletes them at once. */
+    /** Maximum shards per batch, which is the number that one log entry can cover. */
     static final int MOST = OwnedShards.MOST_TOGETHER;
 
-    /** The same for the first wave where there are clients, for the smallest, and what a wave grows by. */
+    /** The initial size, minimum size and growth increment of a batch under client load. */
     static final int FEW = 2;
 
-    /** A wave is slow if writes to its shards waited longer. */
+    /** A batch that blocks writes for longer than this signals congestion. */
     static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The pause after a wave is so many times as long as the wave was. */
+    /** The pause after a batch, as a multiple of the batch's duration. */
     static final int PAUSE_FACTOR = 4;
 
-    /** The same with congestion. */
+    /** The pause multiplier under congestion. */
     private static final int LONG_PAUSE_FACTOR = 16;
 
     private static final long LONGEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** An older wave says nothing of the room that there is now. */
+    /** The batch size resets to the minimum after this long without a batch. */
     static final long FORGOTTEN_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final long lostNs;
@@ -53,7 +54,7 @@ final class SealWaves {
         private final long begunNs;
         private final int most;
         private int shards;
-        /** When it was seen last; when it began, until it is. */
+        /** When a shard of this batch was last observed sealed; initially the start time. */
         private long seenNs;
 
         Wave(long begunNs, int most) {
@@ -67,12 +68,12 @@ final class SealWaves {
         }
     }
 
-    /** @param lostNs after which a wave that nothing is seen of was lost */
+    /** @param lostNs time after which a batch with no observed seal is presumed lost */
     SealWaves(long lostNs) {
         this.lostNs = lostNs;
     }
 
-    /** Every shard that is sealed is looked at once more. */
+    /** Starts a poll, during which the caller must report every sealed shard to {@link #saw}. */
     void look(long nowNs, Clients now) {
         lookNs = nowNs;
         clients = now;
@@ -82,7 +83,7 @@ final class SealWaves {
         sealedNow = spare;
     }
 
-    /** A shard that leaves this group is sealed, or does not take writes yet where it went. */
+    /** Records that a shard leaving the group is sealed, or is not yet writable at its destination. */
     void saw(int source) {
         sealedNow.add(source);
         Wave wave = waves.get(source);
@@ -91,7 +92,7 @@ final class SealWaves {
         }
     }
 
-    /** Returns whether one more shard of a group may be sealed at this look. */
+    /** Adds a shard to the group's batch for this poll. Returns false if the shard must wait for a later batch. */
     boolean mayJoin(int source) {
         Wave wave = waves.get(source);
         if (wave == null || wave.begunNs != lookNs) {

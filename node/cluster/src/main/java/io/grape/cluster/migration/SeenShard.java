@@ -5,14 +5,14 @@ import io.grape.store.group.HostedGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows of a shard in one of the two groups of its hand-off: from its own replica, or from what the group's leader said.
- * Always a state that the group was in; perhaps not the newest.
+ * The state of a shard in the source or destination group, read from the local replica or reported by the group's
+ * leader. It is always applied state, but may be stale.
  *
- * @param local           the group, if this node holds a replica of it that is kept up to date
- * @param leaderNodeId    who leads the group, or -1
- * @param appliedIndex    of the group, as of these views or later
- * @param catalogRevision of the collections that the group knows, as of these views or later
- * @param views           of the shard
+ * @param local the local replica, or null if this node has no active replica of the group
+ * @param leaderNodeId the group's leader, or -1 if unknown
+ * @param appliedIndex the group's applied index, at least as recent as {@code views}
+ * @param catalogRevision the group's catalog revision, at least as recent as {@code views}
+ * @param views the shard's migration state
  */
 record SeenShard(
         @Nullable HostedGroup local, int leaderNodeId, long appliedIndex, long catalogRevision, ShardViews views) {

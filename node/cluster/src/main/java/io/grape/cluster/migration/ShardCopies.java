@@ -14,12 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rounds of copying that this node sends, one for each shard: whoever leads the destination reads the rows from its own replica of the
- * source, and where it has none, the source's leader sends them to it. Thread: the inbound agent's.
+ * Runs the copy rounds that this node sends, at most one per shard. The destination's leader reads rows from its
+ * local replica of the source. If it has none, the source's leader sends the rows to it.
+ *
+ * <p>Confined to the inbound agent's thread.
  */
 final class ShardCopies {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCopies.class);
-    /** After which a round that does not arrive is begun again; each further attempt has twice as long, since it may only be slow. */
+    /**
+     * A round is restarted after this long without progress. The timeout doubles on each attempt, in case the
+     * destination is only slow.
+     */
     private static final long STALLED_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long LONGEST_STALL_NS = TimeUnit.SECONDS.toNanos(16);
@@ -31,7 +36,7 @@ final class ShardCopies {
     private final int chunkBytes;
     private final Int2ObjectHashMap<Round> rounds = new Int2ObjectHashMap<>();
 
-    /** A round that is being sent, and when its destination was last seen to move. */
+    /** A round in progress and the last time that its destination made progress. */
     private static final class Round {
         private final RoundSender sender;
         private final int toNode;
@@ -48,11 +53,11 @@ final class ShardCopies {
     }
 
     /**
-     * @param nodeId     of this node
-     * @param proposals  where chunks go
-     * @param meter      how fast they may go
-     * @param shardCount of the cluster
-     * @param chunkBytes a chunk is sent once it holds so many
+     * @param nodeId the local node id
+     * @param proposals proposes or sends the chunks
+     * @param meter limits the chunk rate
+     * @param shardCount number of shards in the cluster
+     * @param chunkBytes size at which a chunk is sent
      */
     ShardCopies(int nodeId, HandoffProposals proposals, HandoffMeter meter, int shardCount, int chunkBytes) {
         this.nodeId = nodeId;
@@ -63,11 +68,11 @@ final class ShardCopies {
     }
 
     /**
-     * Sends at most one chunk of the round that the destination waits for.
+     * Sends at most one chunk of the round that the destination expects.
      *
-     * @param here   what the destination has
-     * @param toNode who leads it
-     * @return work done
+     * @param here the shard's state in the destination group
+     * @param toNode the destination's leader
+     * @return the amount of work done
      */
     int send(MigrationTable.Entry entry, HostedGroup source, ShardViews here, int toNode, long nowNs) {
         Round round = rounds.get(entry.shard());
@@ -91,7 +96,7 @@ final class ShardCopies {
             });
         } catch (VectorsException dropped) {
             LOG.info(
-                    "shard={} migration={}: a round is begun again: {}",
+                    "Restarting copy round: shard={} migration={}: {}",
                     entry.shard(),
                     entry.migration().migrationId(),
                     dropped.getMessage());
@@ -106,7 +111,7 @@ final class ShardCopies {
         return round != null && round.toNode == nodeId && round.sender.plan().isSealed() && round.sender.isEnded();
     }
 
-    /** A node that reads the rows and takes them spends of both directions. */
+    /** A local copy counts against both the outbound and the inbound rate limit. */
     private boolean mayGo(int toNode, int length, long nowNs) {
         return toNode == nodeId
                 ? meter.throttle().takeBoth(length, nowNs)
@@ -132,12 +137,12 @@ final class ShardCopies {
         if (!(source.state().commands() instanceof OwnedShards from)) {
             throw new IllegalStateException("group " + source.groupId() + " owns no shards");
         }
-        // The destination may not have seen the last attempt yet.
+        // The destination may not have applied any chunk of the last attempt yet.
         Round last = rounds.get(entry.shard());
         long lastAttempt = Math.max(
                 here.cursor().attempt(), last == null ? 0 : last.sender.plan().attempt());
         end(entry.shard());
-        // Read before any row is: whatever is applied up to it is in what the round reads.
+        // Read the index before any row, so that the round includes every write up to that index.
         long applied = source.appliedIndex().getAsLong();
         ShardHolding holding = from.views(entry.shard()).source().holding();
         boolean sealed = holding.sealedFor() == entry.migration().migrationId();
@@ -154,13 +159,13 @@ final class ShardCopies {
         return begun;
     }
 
-    /** Two senders that do not know of each other never use the same number: who reads its own replica has the odd ones. */
+    /** Local senders use odd attempt numbers and remote senders even ones, so the two never collide. */
     private static long nextAttempt(long last, boolean isMine) {
         long next = last + 1;
         return (next % 2 == 1) == isMine ? next : next + 1;
     }
 
-    /** Nothing of a shard is to be copied now. */
+    /** Stops the shard's current round, if any. */
     void end(int shard) {
         Round round = rounds.remove(shard);
         if (round != null) {

@@ -2,22 +2,25 @@ package io.grape.cluster.migration;
 
 import io.grape.codecs.sbe.ErrorCode;
 
-/** Takes wishes for shards to move. */
+/** Accepts requests to migrate shards. */
 @FunctionalInterface
 public interface ShardMoves {
-    /** A node that moves none. */
+    /** Rejects every request as unsupported. */
     ShardMoves NONE = (shard, destination, told) -> ErrorCode.UNSUPPORTED_VERSION;
 
     /** See {@link HandoffDuty#request}. */
     ErrorCode request(int shard, int destination, Told told);
 
-    /** Hears what has become of a wish. Thread: the inbound agent's. */
+    /** Receives the outcome of a request on the inbound agent's thread. */
     @FunctionalInterface
     interface Told {
-        /** Who asked looks for itself. */
+        /** For callers that poll the cluster state instead. */
         Told NOBODY = code -> {};
 
-        /** OK once group 0 says what was wanted; NOT_LEADER if this node does not lead it any more and nothing is known. */
+        /**
+         * Called with OK once the metadata group has applied the request, or with an error. After NOT_LEADER the
+         * outcome is unknown.
+         */
         void said(ErrorCode code);
     }
 }

@@ -5,9 +5,9 @@ import io.grape.shards.migration.MigrationRecord;
 import io.grape.shards.migration.MigrationTable;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody wants a shard handed over, or a hand-off given up: kept by the leader of group 0 until group 0's log says so. */
+/** A request to start or abort a shard migration, held by the metadata leader until it is applied. */
 final class ShardWish {
-    /** In place of a destination. */
+    /** The destination value that requests an abort. */
     static final int GIVE_UP = -1;
 
     private final int shard;
@@ -27,17 +27,17 @@ final class ShardWish {
     }
 
     /**
-     * Returns the wish, or null while the shard is on its way to another group.
+     * Creates a request, or returns null if it conflicts with an unfinished migration of the shard.
      *
-     * @param destination group, or -1 to give up
-     * @param last        migration of the shard, or null
-     * @param owner       of the shard
+     * @param destination the destination group, or -1 to abort
+     * @param last the shard's latest migration, or null
+     * @param owner the group that owns the shard
      */
     static @Nullable ShardWish of(
             int shard, int destination, MigrationTable.@Nullable Entry last, int owner, ShardMoves.Told told) {
         long lastId = last == null ? 0 : last.migration().migrationId();
         if (last == null || last.isFinished()) {
-            // An owner has nothing to wait for, and what is over cannot be given up.
+            // The request is a no-op if there is nothing to abort or the destination already owns the shard.
             boolean isNothing = destination == GIVE_UP || owner == destination;
             return new ShardWish(shard, owner, destination, isNothing ? 0 : lastId + 1, told);
         }
@@ -69,7 +69,7 @@ final class ShardWish {
         return destination == GIVE_UP;
     }
 
-    /** Returns whether group 0's log says it, or more. */
+    /** Returns whether the metadata state reflects this request or has moved past it. */
     boolean isDone(MigrationTable.@Nullable Entry last) {
         if (last == null) {
             return migrationId == 0;
@@ -79,7 +79,7 @@ final class ShardWish {
         return isGivingUp() ? !isSame || last.migration().isClosed() : isStarted;
     }
 
-    /** Returns whether it is to be proposed now: for the first time, or once more. */
+    /** Returns whether a first attempt or a retry is due, and if so records the attempt. */
     boolean isDue(long nowNs, long againNs) {
         boolean isDue = !wasProposed || nowNs - proposedNs >= againNs;
         if (isDue) {

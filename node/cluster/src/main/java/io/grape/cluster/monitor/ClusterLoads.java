@@ -18,13 +18,14 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What shards work on all nodes: every node tells the leader of group 0 what changed of its own, and that one adds it up.
+ * Aggregates per-shard load across the cluster. Each node reports changes in its load to the metadata leader, which
+ * combines the reports.
  *
- * <p>A message has at most {@value #MOST_SHARDS} shards, and one leaves in a tenth of a second at most: 45 KiB a second from each node, however
- * many shards there are. A shard is told again when a rate of it changed by a tenth, when half a minute has passed, and when another node
- * leads; what nobody has told for a minute and a half is forgotten.
+ * <p>A report covers at most {@value #MOST_SHARDS} shards and is sent at most every 100 ms, which limits traffic to
+ * 45 KiB per second per node. A shard is reported again when a rate changes by 10%, after 30 seconds, or when the
+ * leader changes. Reported values expire after 90 seconds.
  *
- * <p>Threads: the inbound agent's tells and hears; any reads.
+ * <p>Reports are sent and received on the inbound agent's thread. The totals may be read from any thread.
  */
 public final class ClusterLoads {
     private static final int MOST_SHARDS = 64;
@@ -45,7 +46,7 @@ public final class ClusterLoads {
     private final ShardLoadsEncoder encoder = new ShardLoadsEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ShardLoadsDecoder decoder = new ShardLoadsDecoder();
-    /** The last sample of which there was nothing to tell. */
+    /** The last sample that contained nothing to report. */
     private ShardLoad @Nullable [] withoutNews;
 
     private long withoutNewsNs;
@@ -55,10 +56,10 @@ public final class ClusterLoads {
     private volatile long nowNs;
 
     /**
-     * @param nodeId this node
+     * @param nodeId the local node id
      * @param shards number of shards
-     * @param leader of group 0 as known here, or -1
-     * @param own    by shard what this node counted last
+     * @param leader supplies the metadata leader's id, or -1 if unknown
+     * @param own supplies the latest local sample, indexed by shard
      */
     public ClusterLoads(int nodeId, int shards, IntSupplier leader, Supplier<ShardLoad[]> own) {
         this.nodeId = nodeId;
@@ -68,13 +69,13 @@ public final class ClusterLoads {
         this.toldNs = new long[shards];
     }
 
-    /** Returns the loads of a node that counts nothing and hears nobody. */
+    /** Returns an instance with no local load and no peers. */
     static ClusterLoads none(int shards) {
         ShardLoad[] nothing = LoadSampler.nothing(shards);
         return new ClusterLoads(NOBODY, shards, () -> NOBODY, () -> nothing);
     }
 
-    /** Tells the leader of group 0, if that is another node, what changed. Returns the messages that left. */
+    /** Reports changed loads to the metadata leader, unless that is this node. Returns the number of messages sent. */
     public int tell(PeerSender peers, long now) {
         nowNs = now;
         if (now - tellNs < TELL_NS) {
@@ -91,7 +92,7 @@ public final class ClusterLoads {
         return to < 0 || to == nodeId ? 0 : tell(peers, to, now);
     }
 
-    @SuppressWarnings("ReferenceEquality") // each sample is a new array, and is never changed
+    @SuppressWarnings("ReferenceEquality") // each sample is a new array that is never modified
     private int tell(PeerSender peers, int to, long now) {
         news.clear();
         ShardLoad[] mine = own.get();
@@ -147,7 +148,7 @@ public final class ClusterLoads {
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    /** Hears what another node counted. */
+    /** Stores a load report received from another node. */
     public void heard(DirectBuffer message, int offset, long now) {
         decoder.wrapAndApplyHeader(message, offset, header);
         HeardLoads of = heard.computeIfAbsent(decoder.sourceNodeId(), node -> new HeardLoads(told.length));
@@ -158,7 +159,10 @@ public final class ClusterLoads {
         }
     }
 
-    /** Writes by shard those two figures of {@link #all} that plans are made from, without an object for each. Any thread. */
+    /**
+     * Fills the arrays with each shard's long-term CPU rate and stored bytes, as {@link #all} would report them,
+     * without allocating per shard. Thread-safe.
+     */
     void forPlans(double[] usualCpuNs, long[] heldBytes) {
         for (ShardLoad load : own.get()) {
             usualCpuNs[load.shard()] = load.usual().cpuNs();
@@ -167,7 +171,7 @@ public final class ClusterLoads {
         heard.values().forEach(node -> node.addAfter(nowNs - FORGOTTEN_NS, usualCpuNs, heldBytes));
     }
 
-    /** Returns by shard what this node counted and what it heard of others. Any thread. */
+    /** Returns the combined local and reported loads, indexed by shard. Thread-safe. */
     public ShardLoad[] all() {
         ShardLoad[] sums = own.get().clone();
         long sinceNs = nowNs - FORGOTTEN_NS;

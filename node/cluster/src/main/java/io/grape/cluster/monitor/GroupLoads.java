@@ -11,11 +11,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rates of one group's shards on this node.
+ * Tracks the local load on the shards of one group.
  *
- * <p>A search reads every shard of its group, so it counts as a read of each. CPU time is measured for the threads that apply entries and
- * answer reads, and divided: the one by bytes written, the other by reads, where a search weighs as much as the rows that a
- * shard has. Thread: the upkeep agent's.
+ * <p>A search counts as a read of every shard in the group. CPU time is measured per thread and apportioned to
+ * shards: the apply thread's time by bytes written, and the query thread's time by reads, with each search weighted
+ * by the shard's row count.
+ *
+ * <p>Confined to the monitor thread.
  */
 final class GroupLoads {
     private final int groupId;
@@ -24,7 +26,7 @@ final class GroupLoads {
     private final Supplier<RowCounts> rows;
     private final ShardLoadTracker tracker;
     private final @Nullable Work[] shards;
-    /** Those of which there is {@link Work}: a thousand groups have one each. */
+    /** The shards that have a {@link Work} entry. The set is sparse when there are many groups. */
     private final BitSet known = new BitSet();
 
     private long searches;
@@ -34,7 +36,7 @@ final class GroupLoads {
     private double allReadWork;
     private double allWriteWork;
 
-    /** What the counters of a shard stood at, and its share of the work since the time before. */
+    /** A shard's last counter values and its work units since the previous sample. */
     private static final class Work {
         private long reads;
         private long writes;
@@ -44,8 +46,8 @@ final class GroupLoads {
     }
 
     /**
-     * @param contents what the shards held when replicas were last compared
-     * @param rows     how many rows they have
+     * @param contents supplies the shard contents as of the last consistency check
+     * @param rows supplies the row count of each shard
      */
     GroupLoads(
             int groupId,
@@ -62,7 +64,7 @@ final class GroupLoads {
         this.shards = new Work[shardCount];
     }
 
-    /** Takes over what was counted since the last time. */
+    /** Collects the counter increments since the previous call. */
     void count() {
         long newTotal = counters.total();
         ShardContents held = contents.get();
@@ -104,7 +106,7 @@ final class GroupLoads {
             tracker.add(shard, LoadMeasure.WRITES, wrote);
             tracker.add(shard, LoadMeasure.BYTES, length);
             double ofSearch = (double) rows(counted, held, shard) / (double) allRows;
-            // A search looks at all rows of the group, a read at one.
+            // A search is charged for every row, and a point read for one.
             work.ofReading = (double) read + (double) newSearches * ofSearch * (double) allRows;
             work.ofWriting = (double) (length + wrote);
             allReadWork += work.ofReading;
@@ -125,10 +127,10 @@ final class GroupLoads {
     }
 
     /**
-     * Divides CPU time over the shards and takes a sample.
+     * Apportions CPU time to the shards and takes a sample.
      *
-     * @param readNsAWork  nanoseconds of the reading thread for each unit of {@link #readWork}
-     * @param writeNsAWork nanoseconds of the applying thread for each unit of {@link #writeWork}
+     * @param readNsAWork query thread CPU time per unit of {@link #readWork}
+     * @param writeNsAWork apply thread CPU time per unit of {@link #writeWork}
      */
     void sample(double readNsAWork, double writeNsAWork, long nowNs) {
         for (int shard = known.nextSetBit(0); shard >= 0; shard = known.nextSetBit(shard + 1)) {
@@ -142,8 +144,8 @@ final class GroupLoads {
     }
 
     /**
-     * Adds the rates of each shard as of the last sample, and what it held when it was last counted, to those of other groups: two
-     * groups of a node may have worked for a shard that moved between them.
+     * Adds each shard's latest rates and size to the node's totals. Two local groups can both have load for a shard
+     * that migrated between them.
      */
     void addTo(ShardLoad[] all) {
         ShardContents held = contents.get();

@@ -8,19 +8,21 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node told last of each shard, as numbers: it tells of hundreds each second, and seldom does anybody ask.
+ * The latest load that one peer reported for each shard. Values are stored in a flat array because they are updated
+ * hundreds of times per second and rarely read.
  *
- * <p>Threads: the inbound agent's writes; any reads, and may get figures of two reports in one load, which were true seconds apart.
+ * <p>Updated only on the inbound agent's thread. Any thread may read, but may see a mix of values from two
+ * consecutive reports.
  */
 final class HeardLoads {
-    // Places among the rates of one kind.
+    // Offsets within a set of rates.
     private static final int READS = 0;
     private static final int WRITES = 1;
     private static final int BYTES = 2;
     private static final int CPU_NS = 3;
     private static final int RATES = 4;
 
-    // Places among the fields of a shard.
+    // Offsets within a shard's fields.
     private static final int IS_HEARD = 0;
     private static final int HEARD_NS = 1;
     private static final int GROUP_ID = 2;
@@ -37,7 +39,7 @@ final class HeardLoads {
         this.fields = new AtomicLongArray(shards * FIELDS);
     }
 
-    /** Notes what is told of a shard that exists. */
+    /** Stores one shard's reported load. The caller must have validated the shard number. */
     @HotPath
     void put(ShardsDecoder told, long nowNs) {
         int at = told.shard() * FIELDS;
@@ -59,7 +61,7 @@ final class HeardLoads {
         fields.setOpaque(at + CPU_NS, Double.doubleToRawLongBits(cpuNs));
     }
 
-    /** Returns what was told of a shard, if that was after a moment. */
+    /** Returns the shard's load if it was reported after {@code sinceNs}, otherwise null. */
     @Nullable
     ShardLoad after(long sinceNs, int shard) {
         int at = shard * FIELDS;
@@ -76,7 +78,10 @@ final class HeardLoads {
                 fields.getOpaque(at + HELD_BYTES));
     }
 
-    /** Adds what was told after a moment to the usual processor time and the bytes of each shard, as {@link ShardLoad#plus} does. */
+    /**
+     * Merges the long-term CPU rates and stored bytes reported after {@code sinceNs} into the arrays, as
+     * {@link ShardLoad#plus} does.
+     */
     void addAfter(long sinceNs, double[] cpuNs, long[] heldBytes) {
         for (int shard = 0; shard < cpuNs.length; shard++) {
             int at = shard * FIELDS;

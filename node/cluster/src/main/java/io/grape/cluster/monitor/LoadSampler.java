@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Samples the loads of all groups, with the CPU time of the threads that work for them. Thread: the upkeep agent's. */
+/**
+ * Samples the load of all local groups, including the CPU time of the query and apply threads. Confined to the
+ * monitor thread.
+ */
 final class LoadSampler {
     private final List<GroupLoads> groups;
     private final List<RowCensus> censuses;
@@ -17,10 +20,10 @@ final class LoadSampler {
     private volatile ShardLoad[] loads;
 
     /**
-     * The threads whose time is divided over shards.
+     * The threads whose CPU time is apportioned to shards.
      *
-     * @param reads   answers reads; null before it runs
-     * @param applies applies entries; null before it runs
+     * @param reads the thread that serves reads, or null before it starts
+     * @param applies the thread that applies entries, or null before it starts
      */
     record Workers(@Nullable Thread reads, @Nullable Thread applies) {}
 
@@ -32,7 +35,7 @@ final class LoadSampler {
         this.loads = nothing;
     }
 
-    /** Goes on counting rows, so many of each group. Returns whether there are more to count. */
+    /** Counts up to {@code rows} more rows in each group. Returns whether any remain. */
     boolean count(int rows, long nowNs) {
         boolean isCounting = false;
         for (RowCensus census : censuses) {
@@ -52,7 +55,7 @@ final class LoadSampler {
         groups.forEach(GroupLoads::count);
         double readWork = groups.stream().mapToDouble(GroupLoads::readWork).sum();
         double writeWork = groups.stream().mapToDouble(GroupLoads::writeWork).sum();
-        // A thread that waits burns some time too; without work nobody is charged for it.
+        // Idle threads also use CPU time, which is not charged to any shard.
         double readNsAWork = readWork == 0 ? 0 : (double) Math.max(0, readNs - readCpuNs) / readWork;
         double writeNsAWork = writeWork == 0 ? 0 : (double) Math.max(0, writeNs - writeCpuNs) / writeWork;
         readCpuNs = readNs;
@@ -77,7 +80,7 @@ final class LoadSampler {
         return none;
     }
 
-    /** Returns the last sample, by shard. Any thread; not to be changed. */
+    /** Returns the latest sample, indexed by shard. The array must not be modified. Thread-safe. */
     ShardLoad[] loads() {
         return loads;
     }

@@ -20,17 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspects nodes that are silent, from the frames of consensus: a hint for planning and for people.
+ * Detects unreachable peers by observing Raft traffic. The result is advisory, for planners and operators.
  *
- * <p>Only leaders speak, and those whom they speak to answer; so a node can judge those that lead a group that it follows, and the
- * members of the groups that it leads. The leader of group 0 hears everybody.
+ * <p>Raft traffic flows between leaders and followers, so a node can monitor only the leaders of the groups that it
+ * follows and the members of the groups that it leads. The metadata leader monitors every node.
  *
- * <p>Thread: the inbound agent's; {@link #suspected} is for any.
+ * <p>Confined to the inbound agent's thread, except for {@link #suspected}.
  */
 public final class PeerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** While all are heard it is asked so seldom who should be, which takes a look at every group. */
+    /** Interval between refreshes of the peer set while all peers are reachable. A refresh may scan every group. */
     private static final long ASK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -44,9 +44,9 @@ public final class PeerWatch {
     private volatile Set<Integer> suspected = Set.of();
 
     /**
-     * @param speakers nodes that should be heard, as this node sees who leads what
-     * @param config   how to judge
-     * @param nowNs    monotonic
+     * @param speakers supplies the nodes from which traffic is expected
+     * @param config failure detector settings
+     * @param nowNs monotonic time in nanoseconds
      */
     public PeerWatch(Supplier<Set<Integer>> speakers, DetectorConfig config, long nowNs) {
         this.speakers = speakers;
@@ -55,12 +55,12 @@ public final class PeerWatch {
         this.askedNs = nowNs - ASK_NS;
     }
 
-    /** A node that watches nobody. */
+    /** Returns a monitor with no peers. */
     public static PeerWatch ofNobody() {
         return new PeerWatch(Set::of, DetectorConfig.DEFAULT, 0);
     }
 
-    /** Hears a checked frame of another node. */
+    /** Records the arrival of a validated frame from a peer. */
     @HotPath
     public void heard(DirectBuffer frame, int offset, long nowNs) {
         int at = switch (header.wrap(frame, offset).templateId()) {
@@ -68,7 +68,7 @@ public final class PeerWatch {
             case NodeHeartbeatReplyDecoder.TEMPLATE_ID -> NodeHeartbeatReplyDecoder.sourceNodeIdEncodingOffset();
             case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.sourceNodeIdEncodingOffset();
             case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.sourceNodeIdEncodingOffset();
-            // All that two nodes may have to say to each other for minutes.
+            // A snapshot transfer can be the only traffic between two nodes for minutes.
             case InstallSnapshotDecoder.TEMPLATE_ID -> InstallSnapshotDecoder.sourceNodeIdEncodingOffset();
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> InstallSnapshotReplyDecoder.sourceNodeIdEncodingOffset();
             default -> -1;
@@ -78,7 +78,7 @@ public final class PeerWatch {
         }
     }
 
-    /** Looks who is silent. */
+    /** Updates the set of suspected peers if a poll is due. */
     @HotPath
     public int doWork(long nowNs) {
         if (nowNs - lookedNs < LOOK_NS) {
@@ -86,7 +86,7 @@ public final class PeerWatch {
         }
         lookedNs = nowNs;
         look(nowNs);
-        // Nothing follows from it that another turn of the pipeline would do.
+        // A poll creates no follow-up work for the pipeline.
         return 0;
     }
 
@@ -116,7 +116,7 @@ public final class PeerWatch {
             }
         }
         if (!silent.equals(suspected)) {
-            LOG.info("suspected nodes={} before={}", silent, suspected);
+            LOG.info("Suspected nodes changed: current={} previous={}", silent, suspected);
             suspected = Set.copyOf(silent);
         }
     }
@@ -130,7 +130,7 @@ public final class PeerWatch {
         return true;
     }
 
-    /** Returns the nodes that should be heard and are not. Any thread. */
+    /** Returns the peers that are suspected to be unreachable. Thread-safe. */
     public Set<Integer> suspected() {
         return suspected;
     }

@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The nodes that this one should hear: those that lead groups of which it has a replica, and the members of those that it leads. Thread: the pipeline's. */
+/**
+ * Computes the peers from which this node expects Raft traffic: the leaders of the groups that it follows and the
+ * members of the groups that it leads. Confined to the pipeline thread.
+ */
 final class Speakers {
     private final HostedGroups groups;
     private final LongSupplier leaderChanges;
@@ -16,7 +19,7 @@ final class Speakers {
     private long knownChanges = -1;
     private long knownEpoch;
 
-    /** @param leaderChanges grows when a group has another leader */
+    /** @param leaderChanges a counter that increases whenever a group's leader changes */
     Speakers(HostedGroups groups, LongSupplier leaderChanges, int nodeId) {
         this.groups = groups;
         this.leaderChanges = leaderChanges;
@@ -43,7 +46,7 @@ final class Speakers {
         }
         boolean leadsAll = groups.metadata().status().isLeader();
         for (ShardGroup group : groups.router().table().groups()) {
-            // Every node that holds a group is a member of group 0.
+            // Every node that hosts a data group is also a member of the metadata group.
             HostedGroup here = groups.get(group.groupId());
             if (leadsAll || (here != null && here.status().isLeader())) {
                 speakers.addAll(group.members());

@@ -4,16 +4,16 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import org.jspecify.annotations.Nullable;
 
-/** The processor time of threads, as the JVM counts it. Any thread. */
+/** Reads per-thread CPU time from the JVM. Thread-safe. */
 public final class ThreadTimes {
     private ThreadTimes() {}
 
-    /** Looked up when it is first needed, and once: the factory searches all its providers each time. */
+    /** Caches the bean lazily, because the factory searches all providers on every call. */
     private static final class Jvm {
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }
 
-    /** Returns how long a thread has run; 0 if there is none, it has ended, or this JVM does not count. */
+    /** Returns a thread's CPU time, or 0 if the thread is null, has terminated, or the JVM does not measure it. */
     public static long cpuNs(@Nullable Thread thread) {
         if (thread == null || !Jvm.THREADS.isThreadCpuTimeSupported()) {
             return 0;

@@ -17,15 +17,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a node knows of shards besides the table, put together: for metrics, pages and the planner. Any thread.
+ * This node's view of peer health, shard load and replica consistency, for metrics, status pages and the planner.
+ * Thread-safe.
  *
- * @param router    of group 0
- * @param peers     who is silent
- * @param digests   of the node's data groups
- * @param loads     of shards, here and on the nodes that told this one
- * @param handoffs  how fast they may be, and how long they made writes wait
- * @param rebalance how plans are made
- * @param digestNs  between two comparisons of replicas; 0 for none
+ * @param router supplies the current shard table
+ * @param peers detects unreachable peers
+ * @param digests consistency check state of the local data groups
+ * @param loads local and reported shard loads
+ * @param handoffs migration rate limit and statistics
+ * @param rebalance planner settings
+ * @param digestNs interval between consistency checks, or 0 if they are disabled
  */
 public record Upkeep(
         ShardRouter router,
@@ -36,10 +37,10 @@ public record Upkeep(
         RebalanceSettings rebalance,
         long digestNs)
         implements ClusterFigures {
-    /** Work of all shards a second that says nothing of any of them: a hundredth of a processor, less than it takes to move some. */
+    /** Total load below 1% of a core is treated as noise, since migrating shards would cost more than that. */
     private static final double LEAST_CPU_NS_PER_S = 10_000_000;
 
-    /** For a node that watches nothing. */
+    /** Returns an instance that monitors nothing. */
     public static Upkeep none(ShardRouter router) {
         int shards = router.table().shardCount();
         return new Upkeep(
@@ -70,7 +71,7 @@ public record Upkeep(
         return new UnitStats(cpuNsPerS, bytes);
     }
 
-    /** Returns the shards that did anything lately, by CPU time, busiest first. */
+    /** Returns the recently active shards in descending order of CPU time. */
     public List<ShardLoad> busiest() {
         List<ShardLoad> busy = new ArrayList<>(List.of(loads.all()));
         busy.removeIf(load -> load.now().reads() + load.now().writes() <= 0);
@@ -79,7 +80,10 @@ public record Upkeep(
         return busy;
     }
 
-    /** Every node is a member of group 0: one that is emptied, or has yet to start, is missed there alone and holds no shard up. */
+    /**
+     * Excludes the metadata group: it contains every node, including drained or not yet started nodes whose absence
+     * affects no shard.
+     */
     @Override
     public int underReplicated() {
         return (int) unheard()
@@ -87,7 +91,7 @@ public record Upkeep(
                 .count();
     }
 
-    /** Returns how many groups have a member that is not heard, group 0 among them. */
+    /** Returns the number of groups with an unreachable member, including the metadata group. */
     public int degraded() {
         return (int) unheard().count();
     }
@@ -100,14 +104,14 @@ public record Upkeep(
                         .filter(group -> group.members().stream().anyMatch(silent::contains));
     }
 
-    /** Returns whether a majority of a group's members is heard, as far as this node can tell. */
+    /** Returns whether a majority of the group's members appear reachable from this node. */
     public boolean hasMajority(ShardGroup group) {
         long silent =
                 group.members().stream().filter(peers.suspected()::contains).count();
         return silent * 2 < group.members().size() || group.members().isEmpty();
     }
 
-    /** Returns whether the rows of a shard differ from those of the leader of a group. */
+    /** Returns whether the local rows of a shard differ from the group leader's. */
     public boolean isDamaged(int groupId, int shard) {
         for (GroupDigests group : digests) {
             if (group.groupId() == groupId && group.isDamaged(shard)) {
@@ -117,12 +121,12 @@ public record Upkeep(
         return false;
     }
 
-    /** Returns how many comparisons of shards with the leader's found a difference. */
+    /** Returns the number of shard digests that differed from the leader's. */
     public long digestMismatches() {
         return digests.stream().mapToLong(GroupDigests::mismatches).sum();
     }
 
-    /** Returns how many shards were compared with the leader's. */
+    /** Returns the number of shard digests compared with the leader's. */
     public long digestsCompared() {
         return digests.stream().mapToLong(GroupDigests::compared).sum();
     }

@@ -8,19 +8,22 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
-/** Walks digests, counts rows, samples loads, and measures what clients wait. Thread: its own, which sleeps between its turns. */
+/**
+ * Computes shard digests, counts rows, and samples shard load and client latency. Runs on the monitor thread, which
+ * sleeps between duty cycles.
+ */
 public final class UpkeepAgent implements Agent {
-    /** Half of what the rates look back on; each sample makes an object for each shard that has work. */
+    /** Half the short-term rate window. Each sample allocates for every active shard. */
     private static final long SAMPLE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long MEASURE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LONGEST_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int ROWS_A_TURN = 2048;
 
-    /** Between two looks at all groups while there is nothing to count or to compare. */
+    /** Interval between polls of all groups while no scan is running. */
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** More groups are looked at less often, in proportion. */
+    /** The poll interval is multiplied by the group count divided by this value, rounded up. */
     private static final int GROUPS_A_LOOK = 64;
 
     private final List<GroupDigests> digests;
@@ -35,9 +38,7 @@ public final class UpkeepAgent implements Agent {
     private long measuredNs;
     private long beganNs;
 
-    /**
-     * @param isHandingOver whether any shard of the cluster is on its way, as far as this node knows
-     */
+    /** @param isHandingOver whether the local metadata state shows any unfinished migration */
     UpkeepAgent(
             List<GroupDigests> digests,
             LoadSampler sampler,
@@ -72,11 +73,11 @@ public final class UpkeepAgent implements Agent {
             measuredNs = nowNs;
             measure(nowNs);
         }
-        // It never says that it worked: the pause between two turns is what leaves the machine to others.
+        // Always report no work, so that the thread sleeps between duty cycles and leaves the CPU to other threads.
         return 0;
     }
 
-    /** Whether rows are being counted or compared. Its own thread. */
+    /** Returns whether a row count or digest scan is in progress. Call only from the agent's thread. */
     public boolean isWalking() {
         return isWalking;
     }
@@ -88,7 +89,7 @@ public final class UpkeepAgent implements Agent {
         }
     }
 
-    /** Where clients ask seldom, an interval is longer, so that it says something. */
+    /** Extends the measurement window at low request rates, so that the percentile is meaningful. */
     private void measure(long nowNs) {
         latency.sample();
         if (latency.requests() < HandoffThrottle.LEAST_REQUESTS && nowNs - beganNs < LONGEST_INTERVAL_NS) {
@@ -107,6 +108,6 @@ public final class UpkeepAgent implements Agent {
 
     @Override
     public String roleName() {
-        return "upkeep";
+        return "monitor";
     }
 }

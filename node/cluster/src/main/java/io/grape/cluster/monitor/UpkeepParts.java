@@ -26,22 +26,22 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What watches a running node, and the thread's work behind it.
+ * A node's cluster monitor and the agent that updates it.
  *
- * @param upkeep what others read
- * @param agent  to be run on a thread that sleeps between its turns
+ * @param upkeep exposes the monitoring results
+ * @param agent must run on a thread that sleeps between duty cycles
  */
 public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
     private static final int MIB_SHIFT = 20;
 
     /**
-     * What is watched.
+     * The monitor's inputs.
      *
-     * @param groups   of this node
-     * @param leaderChanges grows when one of them has another leader
-     * @param digests  of its data groups
-     * @param latency  latency of client requests
-     * @param threads  of the node by their roles; null for one that does not run yet
+     * @param groups the groups hosted on this node
+     * @param leaderChanges a counter that increases whenever a group's leader changes
+     * @param digests consistency check state of the local data groups
+     * @param latency latency of client requests
+     * @param threads looks up a thread by role name, returning null if it has not started
      */
     public record Watched(
             HostedGroups groups,
@@ -51,9 +51,9 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
             Function<String, @Nullable Thread> threads) {}
 
     /**
-     * Puts it together.
+     * Creates the monitor and its agent.
      *
-     * @param clock  monotonic
+     * @param clock monotonic clock
      */
     public static UpkeepParts of(int nodeId, int heartbeatMs, BalanceSettings settings, Watched watched, NanoClock clock) {
         long nowNs = clock.nanoTime();
@@ -102,7 +102,7 @@ public record UpkeepParts(Upkeep upkeep, UpkeepAgent agent) {
                 && !cluster.liveMigrations().isEmpty();
     }
 
-    /** Makes the shards of a group as they were at first, with what compares its replicas added to a list. */
+    /** Creates a group's initial shard ownership state and appends its consistency checker to {@code digests}. */
     public static OwnedShards ownedShards(int groupId, ShardTable first, List<GroupDigests> digests) {
         OwnedShards owned = new OwnedShards(groupId, first);
         GroupDigests compared = new GroupDigests(groupId, first.shardCount());

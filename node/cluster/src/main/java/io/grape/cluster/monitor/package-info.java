@@ -1,14 +1,13 @@
 /**
- * What a node watches while it serves: which other nodes it hears, how much each shard works, whether replicas hold the same rows, and how
- * long clients wait while shards are handed over.
+ * Monitors peer health, shard load, replica consistency and client latency during migrations.
  *
  * <pre>
- *  inbound thread      PeerWatch (frames in), DigestDuty of each group, the throttle's buckets
- *  upkeep thread       UpkeepAgent: walks digests, samples loads, measures clients' p99; it sleeps in between
- *  any thread          Upkeep: what metrics, pages and the planner read
+ *  inbound thread   PeerWatch, each group's DigestDuty, the migration throttle's token buckets
+ *  monitor thread   UpkeepAgent: computes digests, samples shard load and client p99 latency
+ *  any thread       ClusterMonitor: read by metrics, status pages and the planner
  * </pre>
  *
- * <p>Nothing here decides anything that safety depends on.
+ * <p>The results are advisory. No safety property depends on them.
  */
 @NullMarked
 package io.grape.cluster.monitor;

@@ -5,15 +5,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Whether this disk is the one that group 0 means by this node.
+ * Tests whether the applied metadata state refers to this node's current storage id.
  *
- * <p>A node that lost its disk and was added again reads group 0's log from the beginning, and in it what was asked of its earlier disk: to
- * found a group, for instance, that others hold by now. Only once the members that name this disk are applied here does the log speak of it.
+ * <p>A node that is added again after losing its storage replays the metadata log from the start. The log contains
+ * instructions for its previous storage, such as bootstrapping a group that other nodes now host. The node must not
+ * act on them until it has applied the membership that contains its current storage id.
  *
- * <p>Thread: the pipeline's.
+ * <p>Confined to the pipeline thread.
  *
- * @param metadata this node's replica of group 0
- * @param applied  last entry of group 0 that is applied here
+ * @param metadata the local replica of the metadata group
+ * @param applied supplies the local applied index of the metadata group
  */
 public record DiskOfNode(RaftGroup metadata, LongSupplier applied) implements BooleanSupplier {
     @Override

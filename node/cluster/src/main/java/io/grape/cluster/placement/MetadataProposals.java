@@ -9,8 +9,8 @@ import io.grape.store.group.HostedGroups;
 import org.agrona.DirectBuffer;
 
 /**
- * Brings commands to the leader of group 0: into the ring if that is this node, else to the node that leads. What is lost on the way is
- * proposed again. Thread: the pipeline's.
+ * Proposes commands to the metadata group, locally if this node is its leader and otherwise by forwarding them to the
+ * leader. Commands can be lost, so callers must retry. Confined to the pipeline thread.
  */
 public final class MetadataProposals implements Proposals {
     private final RaftGroup metadata;
@@ -18,9 +18,9 @@ public final class MetadataProposals implements Proposals {
     private final PeerSender peers;
 
     /**
-     * @param metadata group 0
-     * @param local    takes commands of groups that this node leads
-     * @param peers    sends to other nodes
+     * @param metadata the local replica of the metadata group
+     * @param local proposes to groups that this node leads
+     * @param peers sends messages to other nodes
      */
     public MetadataProposals(RaftGroup metadata, Proposals local, PeerSender peers) {
         this.metadata = metadata;

@@ -13,7 +13,12 @@ import io.grape.store.group.HostedGroups;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Encodes the commands about replicas and hands them to group 0. Each is void where it does not apply. Thread: the pipeline's. */
+/**
+ * Encodes placement commands and proposes them to the metadata group. A command whose preconditions no longer hold is
+ * ignored when applied. Every method returns false if the proposal is back-pressured.
+ *
+ * <p>Confined to the pipeline thread.
+ */
 public final class PlacementCommands {
     private static final int NO_NODE = -1;
 
@@ -22,21 +27,19 @@ public final class PlacementCommands {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final PlacementCommandEncoder command = new PlacementCommandEncoder();
 
-    /**
-     * @param proposals takes commands for group 0
-     */
+    /** @param proposals proposes to the metadata group */
     public PlacementCommands(Proposals proposals) {
         this.proposals = proposals;
     }
 
-    /** Says where the replicas of a group should stand. False when there is no room now, as with all of them. */
+    /** Sets the target nodes of a group's replicas. */
     public boolean want(PlacementPlan.Want want, boolean pinned) {
         begin(PlacementAction.WANT, pinned, want.groupId(), NO_NODE, NO_NODE, want.expectedIndex());
         nodes(want.nodes(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
-    /** As a plan has it, which says nothing any more if the group should stand elsewhere by now than when the plan was made. */
+    /** Sets a planned target, which takes effect only if the group's target still equals {@code wantedBefore}. */
     public boolean plan(PlacementPlan.Want want, List<Integer> wantedBefore) {
         begin(PlacementAction.WANT, false, want.groupId(), NO_NODE, NO_NODE, want.expectedIndex());
         PlacementCommandEncoder.NodesEncoder each =
@@ -46,26 +49,26 @@ public final class PlacementCommands {
         return offer();
     }
 
-    /** Says who the members of a group are. */
+    /** Reports the current membership of a group. */
     public boolean report(int groupId, long configurationIndex, List<Integer> voters, List<Integer> learners) {
         begin(PlacementAction.REPORT, false, groupId, NO_NODE, NO_NODE, configurationIndex);
         nodes(voters, learners, ReplicaRole.VOTER);
         return offer();
     }
 
-    /** Begins to empty a node. */
+    /** Starts draining a node. */
     public boolean drain(Drain drain) {
         begin(PlacementAction.DRAIN, drain.isAutomatic(), HostedGroups.METADATA, drain.nodeId(), drain.to(), 0);
         nodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
-    /** Lets a node hold replicas again. */
+    /** Cancels a drain, making the node eligible for replicas again. */
     public boolean cancelDrain(int nodeId) {
         return endDrain(nodeId, false);
     }
 
-    /** Lets a node that is heard again hold replicas again, unless a person wants it empty. */
+    /** Ends the automatic drain of a node that is reachable again. A drain requested by an operator is unaffected. */
     public boolean endAutomaticDrain(int nodeId) {
         return endDrain(nodeId, true);
     }
@@ -76,21 +79,21 @@ public final class PlacementCommands {
         return offer();
     }
 
-    /** Makes a group for a node. */
+    /** Creates a group with the given home node. */
     public boolean create(int groupId, int home, List<Integer> wanted) {
         begin(PlacementAction.CREATE_GROUP, false, groupId, home, NO_NODE, 0);
         nodes(wanted, List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
-    /** RETIRE_GROUP, RESUME_GROUP and PARK_GROUP. */
+    /** Proposes {@code RETIRE_GROUP}, {@code RESUME_GROUP} or {@code PARK_GROUP}. */
     public boolean group(PlacementAction action, int groupId) {
         begin(action, false, groupId, NO_NODE, NO_NODE, 0);
         nodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
-    /** Gives up a group that owns nothing, if its members are still those that were looked at. */
+    /** Abandons a group that owns no shards, provided that its membership has not changed. */
     public boolean giveUp(GroupReplicas group) {
         begin(PlacementAction.GIVE_UP_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
         nodes(List.of(), List.of(), ReplicaRole.WANTED);

@@ -24,17 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides, on the node that leads group 0, where replicas should stand and which groups there should be: a node that joins gets
- * replicas and a group, one that leaves or is emptied loses both, and one that is not heard for long is emptied if the others have room.
+ * Plans replica placement and the set of data groups on the metadata leader. A joining node receives replicas and its
+ * own home group. A removed or drained node loses both. A node that stays unreachable is drained automatically if
+ * other nodes can host its replicas.
  *
- * <p>It keeps nothing but when it last looked; what it proposes names what it looked at, and is void if that is not so any more. So a
- * leader that dies leaves nothing behind, and two of them do no harm. Thread: the pipeline's.
+ * <p>The controller has no persistent state. Proposals are conditional on the state from which they were derived, so
+ * a leader failure needs no cleanup and a stale leader is harmless.
+ *
+ * <p>Confined to the pipeline thread.
  */
 public final class PlacementDuty implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementDuty.class);
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Between two looks at what goes by the time, while nothing changes and there is nothing to do. */
+    /** Interval between checks of time-based conditions while the inputs are unchanged and no work is pending. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final RaftGroup metadata;
@@ -47,7 +50,7 @@ public final class PlacementDuty implements Agent {
     private Situation decidedOn = Situation.NONE;
     private long decidedNs;
 
-    /** What plans are made from, besides the time. */
+    /** The inputs to planning, other than the time. */
     private record Situation(
             ReplicaView view, List<Integer> nodes, List<Integer> silent, long members, long tableEpoch) {
         static final Situation NONE =
@@ -55,12 +58,12 @@ public final class PlacementDuty implements Agent {
     }
 
     /**
-     * @param metadata group 0
-     * @param hosted   the same, as requests see it
-     * @param cluster  its state
-     * @param local    takes commands of groups that this node leads
-     * @param rules    of this node
-     * @param clock    monotonic
+     * @param metadata Raft state of the metadata group
+     * @param hosted status and applied index of the metadata group
+     * @param cluster applied state of the metadata group
+     * @param local proposes to groups that this node leads
+     * @param rules this node's placement policy
+     * @param clock monotonic clock
      */
     public PlacementDuty(
             RaftGroup metadata,
@@ -106,7 +109,7 @@ public final class PlacementDuty implements Agent {
             return 0;
         }
         PlacementPlan plan = rules.plan(view, nodes, silent);
-        // The same situation has the same wants: none.
+        // These inputs produced no assignments last time, so there is no need to plan again.
         List<PlacementPlan.Want> wants = now.equals(decidedOn) ? List.of() : plan.next();
         int work = propose(wants, view) + decide(plan, view, nodes, nowNs);
         decidedOn = work == 0 && wants.isEmpty() ? now : Situation.NONE;
@@ -135,7 +138,7 @@ public final class PlacementDuty implements Agent {
         return work;
     }
 
-    /** Groups whose home is gone, or is emptied by a person, hand their shards on; those that own nothing leave the table. */
+    /** Retires groups whose home node was removed or manually drained, and parks them once they own no shards. */
     private int endGroups(ReplicaView view, List<Integer> nodes) {
         ShardTable table = cluster.table();
         long serving = view.groups().stream()
@@ -163,13 +166,17 @@ public final class PlacementDuty implements Agent {
                 }
                 yield owns(table, group.groupId()) ? null : PlacementAction.PARK_GROUP;
             }
-            // Its founder may have founded it or not: it says so first, or the number could not be used again.
+            // Wait for the first report. Until then it is unknown whether the group was bootstrapped, so its id could
+            // not be reused safely.
             case FORMING -> isHomeless && group.isReported() ? PlacementAction.PARK_GROUP : null;
             case PARKED, LOST -> null;
         };
     }
 
-    /** A group that owns nothing must not keep a node that is leaving and does not answer any more. */
+    /**
+     * Abandons empty groups that lost their quorum to unreachable, departing nodes, so that they do not block the
+     * removal of those nodes.
+     */
     private int giveUpGroups(ReplicaView view, List<Integer> nodes, long nowNs) {
         int work = 0;
         for (GroupReplicas group : view.groups()) {
@@ -181,7 +188,7 @@ public final class PlacementDuty implements Agent {
             int left = voters.size() - rules.silent(metadata, leaving, nowNs).size();
             if (ownsNothing && 2 * left <= voters.size()) {
                 LOG.warn(
-                        "group={} owns nothing and is given up: of nodes {} too few are left", group.groupId(), voters);
+                        "Abandoning empty group that has lost its quorum: group={} voters={}", group.groupId(), voters);
                 work += commands.giveUp(group) ? 1 : 0;
             }
         }
@@ -197,15 +204,18 @@ public final class PlacementDuty implements Agent {
         return false;
     }
 
-    /** A node that is only not heard keeps its group: it may come back. */
+    /** An automatically drained node keeps its home group, because it may recover. */
     private static boolean isEmptied(ReplicaView view, int nodeId) {
         return view.drains().stream().anyMatch(drain -> drain.nodeId() == nodeId && !drain.isAutomatic());
     }
 
-    /** One group at a time, for a node that is heard, and that votes in group 0 and so has caught up with it. */
+    /**
+     * Creates one group at a time. The home node must be reachable and a metadata voter, which implies that it has
+     * caught up.
+     */
     private int makeGroup(PlacementPlan plan, ReplicaView view) {
         List<Integer> silent = plan.silent();
-        // A group whose founder died waits for it, and nobody else does.
+        // A forming group whose home node is unreachable does not block the creation of other groups.
         if (view.groups().stream()
                 .anyMatch(group -> group.phase() == GroupPhase.FORMING && !silent.contains(group.home()))) {
             return 0;
@@ -224,7 +234,7 @@ public final class PlacementDuty implements Agent {
         return 0;
     }
 
-    /** A node that was removed is emptied once it holds nothing; nothing more is to be known of it. */
+    /** Deletes the drain records of removed nodes that no longer host any replica. */
     private int forgetDrains(ReplicaView view, List<Integer> nodes) {
         int work = 0;
         for (Drain drain : view.drains()) {
@@ -235,13 +245,13 @@ public final class PlacementDuty implements Agent {
         return work;
     }
 
-    /** A node that is not heard is emptied, one at a time; one that is heard again is not. */
+    /** Drains unreachable nodes one at a time, and ends the drain of any that recovers. */
     private int watch(PlacementPlan plan, ReplicaView view, long nowNs) {
         int work = 0;
         boolean isReplacing = false;
         for (Drain drain : view.drains()) {
             if (drain.isAutomatic() && metadata.hasHeard(drain.nodeId(), rules.electionTimeoutNs(), nowNs)) {
-                LOG.info("node={} is heard again and keeps what it still holds", drain.nodeId());
+                LOG.info("Node is reachable again, ending automatic drain: node={}", drain.nodeId());
                 work += commands.endAutomaticDrain(drain.nodeId()) ? 1 : 0;
             } else {
                 isReplacing |= drain.isAutomatic() && view.names(drain.nodeId());
@@ -254,7 +264,7 @@ public final class PlacementDuty implements Agent {
             boolean mayGo = isDown && !isReplacing && view.names(nodeId) && rules.hasPlaces(plan, nodeId);
             if (mayGo) {
                 LOG.warn(
-                        "node={} was not heard for {} s: its replicas go to other nodes",
+                        "Starting automatic drain: node={} has been unreachable for {} s",
                         nodeId,
                         TimeUnit.NANOSECONDS.toSeconds(rules.replaceAfterNs()));
                 return work + (commands.drain(new Drain(nodeId, ReplicaMove.NOBODY, true)) ? 1 : 0);

@@ -37,8 +37,10 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators ask of replicas: the leader of group 0 judges a wish by the newest state, proposes it, and answers once the log has it, so
- * that no leader takes a wish with it; and it says where the replicas stand. Thread: the inbound agent's, which is the pipeline's.
+ * Handles placement queries and changes on the metadata leader. A change is validated against the applied state,
+ * proposed, and acknowledged only after it is applied, so a leader change cannot lose an acknowledged request.
+ *
+ * <p>Confined to the pipeline thread, which also runs the inbound agent.
  */
 public final class PlacementRequests implements AdminRequests {
     private static final int NO_LEADER = -1;
@@ -57,13 +59,13 @@ public final class PlacementRequests implements AdminRequests {
     private final AwaitedWishes<ReplicaView> asked = new AwaitedWishes<>();
 
     /**
-     * @param metadata group 0
-     * @param members  its core: who is a member of it still
-     * @param cluster  its state
-     * @param local    takes commands of groups that this node leads
-     * @param rules    of this node
-     * @param clock    monotonic
-     * @param replies  of the inbound agent's thread
+     * @param metadata status and applied index of the metadata group
+     * @param members Raft state of the metadata group, used to read its membership
+     * @param cluster applied state of the metadata group
+     * @param local proposes to groups that this node leads
+     * @param rules this node's placement policy
+     * @param clock monotonic clock
+     * @param replies the inbound agent's response sender
      */
     public PlacementRequests(
             HostedGroup metadata,
@@ -113,7 +115,7 @@ public final class PlacementRequests implements AdminRequests {
                 GroupReplicas group = view.of(change.groupId());
                 objection = againstMove(view, group, from, to);
                 if (objection == null && group != null && !group.isSettled()) {
-                    // Asked again by the client until the change before is over.
+                    // The client retries until the previous change has finished.
                     return ErrorCode.BACK_PRESSURE;
                 }
                 PlacementPlan.Want want = group == null ? null : moved(group, from, to);
@@ -165,27 +167,27 @@ public final class PlacementRequests implements AdminRequests {
 
     private @Nullable String againstMove(ReplicaView view, @Nullable GroupReplicas group, int from, int to) {
         if (group == null || group.phase() == GroupPhase.LOST) {
-            return "there is no group " + change.groupId() + " that holds points";
+            return "data group " + change.groupId() + " does not exist";
         }
         boolean leaves = from != ReplicaMove.NOBODY;
         boolean comes = to != ReplicaMove.NOBODY;
         if (!leaves && !comes) {
-            return "name the node that the replica leaves, or the node that it comes to";
+            return "specify a source node, a destination node or both";
         }
         if (leaves && !group.wanted().contains(from)) {
-            return "group " + group.groupId() + " stands on nodes " + group.wanted() + ", not on node " + from;
+            return "group " + group.groupId() + " is assigned to nodes " + group.wanted() + ", not to node " + from;
         }
         if (comes && group.wanted().contains(to)) {
-            return "group " + group.groupId() + " stands on node " + to + " already";
+            return "group " + group.groupId() + " is already assigned to node " + to;
         }
         if (comes && !mayHold(view, to)) {
-            return "node " + to + " is no node of the cluster, or is being drained: ./grape node add " + to;
+            return "node " + to + " is being drained or is not a cluster member; cancel the drain or run ./grape node add " + to;
         }
         if (!comes && group.wanted().size() == 1) {
-            return "the last replica of group " + group.groupId() + " stays";
+            return "cannot remove the last replica of group " + group.groupId();
         }
         boolean isFull = !leaves && group.wanted().size() >= ReplicaTable.MAX_VOTERS;
-        return isFull ? "a group has at most " + ReplicaTable.MAX_VOTERS + " replicas" : null;
+        return isFull ? "a group can have at most " + ReplicaTable.MAX_VOTERS + " replicas" : null;
     }
 
     private static PlacementPlan.Want moved(GroupReplicas group, int from, int to) {
@@ -204,10 +206,10 @@ public final class PlacementRequests implements AdminRequests {
     private @Nullable String againstDrain(ReplicaView view, int from, int to) {
         List<Integer> nodes = cluster.nodes();
         if (!nodes.contains(from)) {
-            return "node " + from + " is no node of the cluster: " + nodes;
+            return "node " + from + " is not a cluster member; the members are " + nodes;
         }
         if (to == from || (to != ReplicaMove.NOBODY && !mayHold(view, to))) {
-            return "node " + to + " cannot take the replicas of node " + from + ": add it first, and do not drain it";
+            return "node " + to + " cannot replace node " + from + ": the replacement must be another cluster member that is not being drained";
         }
         if (to != ReplicaMove.NOBODY) {
             return null;
@@ -217,8 +219,7 @@ public final class PlacementRequests implements AdminRequests {
         List<Integer> stuck = plan.groupsWithoutPlace(from);
         return stuck.isEmpty()
                 ? null
-                : "no other node has room for a replica of groups " + stuck + ": add a node first, or set fewer in"
-                        + " cluster.replicas" + (silent.isEmpty() ? "" : "; not heard: nodes " + silent);
+                : "no other node can host a replica of groups " + stuck + ": add a node first, or lower cluster.replicas" + (silent.isEmpty() ? "" : "; unreachable nodes: " + silent);
     }
 
     private void answer(long sessionId, long correlationId) {
@@ -226,7 +227,7 @@ public final class PlacementRequests implements AdminRequests {
         List<Integer> stay = cluster.nodes();
         Map<Integer, ReplicaRole> ofMetadata = MemberKeeper.roles(members, stay);
         TreeSet<Integer> nodes = new TreeSet<>(stay);
-        // One that was removed is named until it has really left: it must not be stopped before.
+        // List a removed node until it has left the metadata group, because it must keep running until then.
         nodes.addAll(ofMetadata.keySet());
         reply.wrapAndApplyHeader(buffer, 0, replyHeader).sessionId(sessionId).correlationId(correlationId);
         PlacementReplyEncoder.NodesEncoder eachNode = reply.nodesCount(nodes.size());

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node that leads group 0 goes by.
+ * The placement settings that a node applies while it leads the metadata group.
  *
- * @param replicas          of each group, or {@link PlacementPlan#EVERY_NODE}
- * @param grows             whether nodes that join get groups of their own
- * @param maxGroups         most data groups
- * @param replaceAfterNs    after which a node that is not heard is emptied; 0 for never
- * @param electionTimeoutNs within which a node that lives is heard
- * @param special           nodes with a zone or a weight
+ * @param replicas replication factor, or {@link PlacementPlan#EVERY_NODE}
+ * @param grows whether a data group is created for each joining node
+ * @param maxGroups maximum number of data groups
+ * @param replaceAfterNs time after which an unreachable node is drained, or 0 to disable automatic drains
+ * @param electionTimeoutNs time within which a healthy node is expected to respond
+ * @param special the nodes that have a zone or a weight, by id
  */
 public record PlacementRules(
         int replicas,
@@ -29,19 +29,19 @@ public record PlacementRules(
         Map<Integer, NodeSpec> special) {
     private static final int SILENT_AFTER_TIMEOUTS = 100;
 
-    /** With nodes that are all alike. */
+    /** Creates a policy without zones or weights. */
     public PlacementRules(int replicas, boolean grows, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
         this(replicas, grows, maxGroups, replaceAfterNs, electionTimeoutNs, Map.of());
     }
 
-    /** Returns where replicas should stand, as the leader of group 0 sees it now. */
+    /** Creates a replica planner for the given cluster state. */
     PlacementPlan plan(ReplicaView view, List<Integer> nodes, List<Integer> silent) {
         return new PlacementPlan(view.groups(), nodes, view.drains(), replicas, silent, special);
     }
 
     /**
-     * Returns the number of the next group: one that was parked, or a new one; 0 if there may be no more. One that was lost is not used
-     * again: a replica of it may come back.
+     * Returns the id for a new group, reusing a parked group if possible, or 0 if the limit is reached. The id of a
+     * lost group is never reused, because one of its replicas may reappear.
      */
     int nextGroup(ReplicaView view) {
         int highest = HostedGroups.METADATA;
@@ -54,7 +54,10 @@ public record PlacementRules(
         return highest < maxGroups ? highest + 1 : HostedGroups.METADATA;
     }
 
-    /** Returns the nodes that the leader of group 0 has not heard for so long that nothing waits for them. */
+    /**
+     * Returns the nodes that have been unreachable from the metadata leader for so long that planning proceeds
+     * without them.
+     */
     List<Integer> silent(RaftGroup metadata, List<Integer> nodes, long nowNs) {
         return nodes.stream()
                 .filter(node -> node != metadata.config().nodeId()
@@ -62,7 +65,10 @@ public record PlacementRules(
                 .toList();
     }
 
-    /** Whether a node that is down can be emptied with every group keeping its replicas; where every node holds all, it cannot. */
+    /**
+     * Returns whether a node can be drained without reducing any group's replica count. Always false under full
+     * replication.
+     */
     boolean hasPlaces(PlacementPlan plan, int nodeId) {
         return replicas != PlacementPlan.EVERY_NODE
                 && plan.placeable().size() > replicas

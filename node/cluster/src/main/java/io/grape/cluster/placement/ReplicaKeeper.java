@@ -29,25 +29,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the members of the data groups that this node leads to what group 0 wants, one replica after the other, and tells group 0
- * who they are. It founds the groups that are made for this node, and says which node is to lead each group.
+ * Drives the membership of the data groups that this node leads towards their target placement, one replica at a
+ * time, and reports each new membership to the metadata group. Also bootstraps new groups whose home is this node,
+ * and sets the preferred leader of each group.
  *
- * <p>It keeps nothing: {@link ReplicaGoal} and {@link ReplicaMover} name the next step from the members themselves, and Raft refuses
- * a change of members that are not those that were looked at. So a leader that dies half way leaves nothing for the next one to
- * know. A node that has applied less of group 0 than others may follow a goal of the past; every change it makes is Raft's own and
- * safe, and the next report brings the group back to the newest goal.
+ * <p>The reconciler has no persistent state. {@link ReplicaGoal} and {@link ReplicaMover} derive the next step from
+ * the current membership, and Raft rejects a change based on a stale configuration index, so a new leader can always
+ * resume. A node with stale metadata may pursue an outdated target. That is safe, because every step is a regular
+ * Raft membership change, and the group converges on the latest target after the next report.
  *
- * <p>Thread: the pipeline's.
+ * <p>Confined to the pipeline thread.
  */
 public final class ReplicaKeeper implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** As long as every group stands where it should, and nobody wants it elsewhere. */
+    /** Poll interval while every group matches its target and the placement is unchanged. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
-    /** More groups are looked at less often then, in proportion. */
+    /** The idle interval is multiplied by the group count divided by this value, rounded up. */
     private static final int GROUPS_A_REST = 256;
 
-    /** Before a report whose effect is not seen is made again. */
+    /** Delay before an unapplied report is sent again. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RaftGroup[] groups;
@@ -65,13 +66,13 @@ public final class ReplicaKeeper implements Agent {
     private long restedNs;
 
     /**
-     * @param groups   data groups of this node
-     * @param cluster  group 0's, as far as it is applied here
-     * @param mayFound whether what it says of this node is meant for this disk, see {@link DiskOfNode}
-     * @param metadata takes commands for group 0, wherever that is led
-     * @param leaders  told where each group should be led
-     * @param touched  told of each group that something was done to, so that the pipeline looks at it
-     * @param clock    monotonic
+     * @param groups the local data groups
+     * @param cluster locally applied state of the metadata group
+     * @param mayFound whether that state refers to this node's current storage; see {@link DiskOfNode}
+     * @param metadata proposes to the metadata group, forwarding to its leader if necessary
+     * @param leaders receives the preferred leader of each group
+     * @param touched receives the id of each modified group, so that the pipeline schedules it
+     * @param clock monotonic clock
      */
     public ReplicaKeeper(
             List<RaftGroup> groups,
@@ -146,7 +147,7 @@ public final class ReplicaKeeper implements Agent {
                 && !told.isReported()
                 && told.home() == group.config().nodeId();
         if (isMine && mayFound.getAsBoolean() && group.found(nowNs)) {
-            LOG.info("group={} is founded here", told.groupId());
+            LOG.info("Bootstrapped group on this node: group={}", told.groupId());
             return true;
         }
         boolean maySpeak = group.role() == Role.LEADER
@@ -158,12 +159,12 @@ public final class ReplicaKeeper implements Agent {
         if (group.configurationIndex() > told.configurationIndex()) {
             report(i, nowNs);
         }
-        // Until group 0 knows the founder, nobody else may become a member: it could be asked to found the group once
-        // more.
+        // Add no members until the metadata group has recorded the initial one, or the group could be bootstrapped
+        // twice.
         return told.isReported() && !group.isTransferring() && step(group, told, nowNs);
     }
 
-    /** Group 0 wants the members that the group has, and knows it: so it is with all but a few of a thousand groups. */
+    /** Returns whether the membership matches the target and has been reported, which is the common case. */
     private static boolean isSettled(RaftGroup group, GroupReplicas told) {
         return group.configurationIndex() == told.configurationIndex()
                 && told.isSettled()
@@ -192,7 +193,7 @@ public final class ReplicaKeeper implements Agent {
         return switch (ReplicaMover.next(move, members, false)) {
             case ReplicaStep.Change change -> change(group, move, change, nowNs);
             case ReplicaStep.Transfer transfer -> {
-                // The others may be down: then whoever holds most takes over.
+                // If the chosen successor is unavailable, let Raft pick the most up-to-date voter.
                 int to = group.mayTakeOver(transfer.to(), nowNs) ? transfer.to() : RaftGroup.NO_NODE;
                 yield group.configurationIndex() == transfer.expectedConfigurationIndex()
                         && group.transferLeadership(to, nowNs);
@@ -204,8 +205,9 @@ public final class ReplicaKeeper implements Agent {
     }
 
     /**
-     * Group 0 counts on nodes of earlier wishes until it hears of newer members: it cannot know what was begun. If nothing was, there are none,
-     * so the same members get a new version.
+     * The metadata group cannot tell whether a superseded assignment was acted on, so it reserves those nodes until
+     * it receives a newer configuration index. If no change was started, committing the same membership again
+     * releases them.
      */
     private static boolean confirm(RaftGroup group, GroupReplicas told, long nowNs) {
         boolean isUnsure = !told.asked().isEmpty() && group.configurationIndex() == told.configurationIndex();
@@ -216,7 +218,7 @@ public final class ReplicaKeeper implements Agent {
         Membership target = Membership.of(change.voters(), change.learners());
         boolean begun = group.changeMembership(target, change.expectedConfigurationIndex(), nowNs) > 0;
         if (begun) {
-            LOG.info("group={} from={} to={} changes to {}", move.groupId(), move.from(), move.to(), target);
+            LOG.info("Membership change started: group={} from={} to={} membership={}", move.groupId(), move.from(), move.to(), target);
         }
         return begun;
     }
@@ -225,7 +227,8 @@ public final class ReplicaKeeper implements Agent {
         Membership members = group.membership();
         List<Integer> learners = learners(members);
         List<Integer> voters = voters(members);
-        // The first that is not wanted leaves first: while a silent one stays, the others may be needed.
+        // Surplus voters are removed in list order. Put unreachable ones first, because the others may be needed for a
+        // quorum.
         voters.sort(Comparator.comparing(node -> isHeard(group, node, nowNs)));
         return new GroupMembers(
                 group.configurationIndex(),

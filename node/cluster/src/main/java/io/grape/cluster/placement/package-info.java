@@ -1,17 +1,19 @@
 /**
- * Where the replicas of the data groups stand: how group 0 decides it, and how the groups' leaders bring it about.
+ * Replica placement. The metadata group chooses the target nodes of each data group, and the group's leader changes
+ * its membership to match.
  *
  * <pre>
- *  leader of group 0    PlacementDuty    looks at nodes, drains and groups; proposes WANT, CREATE_GROUP, RETIRE_GROUP ...
- *       |  group 0's log, applied on every node (ClusterReplicas)
+ *  metadata leader     PlacementDuty   proposes ASSIGN, CREATE_GROUP, RETIRE_GROUP and so on
+ *       |  metadata log, applied on every node (ClusterReplicas)
  *       v
- *  leader of group g    ReplicaKeeper    the one actor of the group: learner, caught up, joint change, leave
- *       |  REPORT, sent to the leader of group 0
+ *  data group leader   ReplicaKeeper     adds a learner, awaits catch-up, swaps voters by joint consensus
+ *       |  REPORT, sent to the metadata leader
  *       v
- *  group 0's log        who the members are by now; the shard table follows
+ *  metadata log        records the current members and updates the shard table
  * </pre>
  *
- * <p>Nobody keeps anything but what is in the logs, so whoever leads next goes on. All of it runs on the pipeline's thread.
+ * <p>All progress is stored in the Raft logs, so a new leader resumes where the previous one stopped. Everything in
+ * this package runs on the pipeline thread.
  */
 @NullMarked
 package io.grape.cluster.placement;

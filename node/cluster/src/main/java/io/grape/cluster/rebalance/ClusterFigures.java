@@ -2,9 +2,9 @@ package io.grape.cluster.rebalance;
 
 import io.grape.shards.planner.UnitStats;
 
-/** What plans are made from besides the table. Any thread. */
+/** The statistics that the rebalance planner uses in addition to the shard table. Implementations are thread-safe. */
 public interface ClusterFigures {
-    /** A node that has counted nothing. */
+    /** Returns an instance with no measurements. */
     static ClusterFigures none(int shards) {
         UnitStats unknown = UnitStats.unknown(shards);
         return new ClusterFigures() {
@@ -20,9 +20,9 @@ public interface ClusterFigures {
         };
     }
 
-    /** Returns work and size of each shard as far as they are known here. */
+    /** Returns the load and size of each shard, as measured by or reported to this node. */
     UnitStats stats();
 
-    /** Returns how many groups that may own shards lack a replica now, as far as is known here. */
+    /** Returns the number of data groups with a replica that appears unavailable to this node. */
     int underReplicated();
 }

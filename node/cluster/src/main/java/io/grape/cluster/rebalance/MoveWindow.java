@@ -3,19 +3,21 @@ package io.grape.cluster.rebalance;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many moves of a plan go on at a time: a few, and one more for each that has ended within the last second or so. So a plan gathers speed as fast
- * as its moves end, and where seals are held back for the sake of clients, nobody copies and watches fifty shards that wait.
+ * Limits the concurrent migrations of a rebalance run to a minimum plus the number completed in about the last
+ * second. The window grows with throughput and stays small when cutovers are throttled, so shards are not copied long
+ * before they can be sealed.
  *
- * <p>The first move that a process sees goes alone: all that it runs is run for the first time, on every node, and takes several times as long.
+ * <p>The first migration in a process runs alone, because it executes cold code on every node and takes several times
+ * longer.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the inbound agent's thread.
  */
 final class MoveWindow {
     static final int LEAST = 6;
 
     private static final double HORIZON_NS = (double) TimeUnit.SECONDS.toNanos(1);
 
-    /** For each of these that passes one more may go beside the first, which may be stuck. */
+    /** During warm-up the limit grows by one per interval, in case the first migration is stuck. */
     private static final long FIRST_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private long runId = -1;
@@ -25,7 +27,10 @@ final class MoveWindow {
     private long seenNs;
     private double lately;
 
-    /** Looks at the plan that runs, of which so many moves are done. Those that were at the first look count for nothing. */
+    /**
+     * Records the number of completed moves in a run. Moves completed before the run's first update do not grow the
+     * window.
+     */
     void saw(long run, int doneNow, long nowNs) {
         lately *= Math.exp((double) -Math.max(0, nowNs - seenNs) / HORIZON_NS);
         int ended = run == runId ? Math.clamp(doneNow - done, 0, size()) : 0;
@@ -37,12 +42,12 @@ final class MoveWindow {
         seenNs = nowNs;
     }
 
-    /** Returns how many may go on at the last look. */
+    /** Returns the concurrency limit as of the last update, taking warm-up into account. */
     int open() {
         return (int) Math.min(size(), 1 + endedEver + (seenNs - beganNs) / FIRST_NS);
     }
 
-    /** Returns how many may once the first ones are over. */
+    /** Returns the concurrency limit that applies after warm-up. */
     int size() {
         return LEAST + (int) Math.round(lately);
     }

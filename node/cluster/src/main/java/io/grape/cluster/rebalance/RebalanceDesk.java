@@ -4,16 +4,16 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.store.state.ResponseSender;
 
-/** Takes what operators want of rebalancing. Thread: the inbound agent's. */
+/** Handles admin requests for rebalancing. Called only on the inbound agent's thread. */
 @FunctionalInterface
 public interface RebalanceDesk {
-    /** A node that plans nothing. */
+    /** Rejects every request as unsupported. */
     RebalanceDesk NONE = (request, replies) -> ErrorCode.UNSUPPORTED_VERSION;
 
     /**
-     * Answers a request.
+     * Handles a request.
      *
-     * @return OK if it was answered, else why it is refused
+     * @return OK if a response was or will be sent, otherwise the error
      */
     ErrorCode answer(RebalanceRequestDecoder request, ResponseSender replies);
 }

@@ -32,26 +32,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes plans and carries them out, on every node; only the one that leads group 0 does anything.
+ * Plans and executes shard rebalancing. Runs on every node, but is active only on the metadata leader.
  *
- * <p>The plan and whether it is paused are entries of group 0, and what is done of it is what group 0 says of its migrations, so
- * whoever leads next goes on. What a leader keeps for itself is when it last asked for something, how fast the plan has gone since
- * it looked, and how long ago the last one ended: a new leader rests first.
+ * <p>The plan and its paused flag are stored in the metadata group, and progress is derived from the migration table,
+ * so a new leader resumes the run. Only retry timers, rate estimates and the cooldown timer are local. A new leader
+ * starts with a full cooldown.
  *
- * <p>A group that retires is emptied without being asked, as part of the drain that somebody asked for; only a pause holds that up.
+ * <p>Shards are moved out of a retiring group even if automatic rebalancing is off, because that is part of a drain.
+ * Only a pause prevents it.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the inbound agent's thread.
  */
 public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceDuty.class);
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long DECIDE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Before a proposal whose effect is not seen is made again. */
+    /** Delay before an unapplied proposal is retried. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** A plan with more is carried out in several runs: each is one entry of the log. */
+    /** A run must fit in one log entry, so larger plans take several runs. */
     private static final int MOST_MOVES = 1024;
 
-    /** Shards that a group which retires hands on in one plan, or as many as may move at a time if that is more. */
+    /** Shards moved out of retiring groups per run, unless the concurrency limit is higher. */
     private static final int LEAST_OUT = 16;
 
     private final HostedGroups groups;
@@ -75,14 +76,14 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
     private volatile RebalanceTrigger.Decision decision = Decision.REST;
 
     /**
-     * As given.
+     * Creates the controller.
      *
-     * @param groups     of this node
-     * @param cluster    group 0's
-     * @param shardMoves begins the move of one shard
-     * @param proposals  where commands go
-     * @param figures    what plans are made from
-     * @param settings   how
+     * @param groups the groups hosted on this node
+     * @param cluster state of the metadata group
+     * @param shardMoves starts shard migrations
+     * @param proposals proposes the commands
+     * @param figures planner input
+     * @param settings planner settings
      */
     public RebalanceDuty(
             HostedGroups groups,
@@ -99,7 +100,10 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
         this.settings = settings;
     }
 
-    /** Returns what the trigger last said; REST on a node that does not lead group 0. Any thread. */
+    /**
+     * Returns the trigger's latest decision, or {@link Decision#REST} if this node is not the metadata leader.
+     * Thread-safe.
+     */
     public RebalanceTrigger.Decision decision() {
         return decision;
     }
@@ -138,7 +142,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
         return run.isRunning() ? carryOut(run) : decide();
     }
 
-    /** A leader that has not applied its predecessors' entries may know an older plan. */
+    /** A new leader may have a stale plan until it has applied the entries of earlier terms. */
     private boolean leads() {
         HostedGroup metadata = groups.metadata();
         return metadata.status().isLeader()
@@ -151,7 +155,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
         pace.saw(run, progress, this::bytesHeld, nowNs);
         if (progress.isOver() && nowNs - endProposedNs >= AGAIN_NS) {
             LOG.info(
-                    "rebalance run={} ends: done={} given up={}",
+                    "Rebalance finished: run={} completed={} aborted={}",
                     run.runId(),
                     progress.count(MoveState.DONE),
                     progress.count(MoveState.GIVEN_UP));
@@ -219,7 +223,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
     private boolean begin(List<RunMove> all, GroupPlan plan) {
         List<RunMove> moves = all.subList(0, Math.min(MOST_MOVES, all.size()));
         long runId = cluster.rebalance().runId() + 1;
-        LOG.info("rebalance run={} moves={} deviation={}", runId, moves.size(), plan.deviation());
+        LOG.info("Rebalance started: run={} moves={} deviation={}", runId, moves.size(), plan.deviation());
         return proposals.offer(RebalanceAction.RUN, runId, moves);
     }
 
@@ -251,7 +255,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
     private ErrorCode onPlan(Asker asker, boolean begins) {
         RebalanceRun run = cluster.rebalance();
         if (begins && run.isRunning()) {
-            return said(asker, "A plan is being carried out already.\n");
+            return said(asker, "A rebalance is already running.\n");
         }
         GroupPlan plan = plan();
         String explained = plan.plan().explain();
@@ -265,7 +269,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
         return said(asker, new RebalanceRun(run.runId(), false, run.isPaused(), plan.moves()), waiting, explained);
     }
 
-    /** Answers with what group 0 says of rebalancing once that shows the wish. */
+    /** Responds with the rebalance status once the request has been applied. */
     private ErrorCode saidOnce(Predicate<RebalanceRun> isDone, Asker asker, String text) {
         asked.add(asker, isDone, () -> said(asker, text), nowNs);
         return ErrorCode.OK;
@@ -286,7 +290,7 @@ public final class RebalanceDuty implements InboundDuty, RebalanceDesk {
         return ErrorCode.OK;
     }
 
-    /** What this node's replica of the destination holds of a shard on its way there. */
+    /** Returns the bytes of a migrating shard that are staged in the local replica of its destination. */
     private long bytesHeld(int shard) {
         long held = 0;
         for (HostedGroup group : groups.data()) {

@@ -10,7 +10,7 @@ import io.grape.store.group.HostedGroups;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Encodes what group 0 is told of rebalancing, and proposes it. Thread: the inbound agent's. */
+/** Encodes rebalance commands and proposes them to the metadata group. Confined to the inbound agent's thread. */
 final class RebalanceProposals {
     private final Proposals proposals;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
@@ -21,7 +21,7 @@ final class RebalanceProposals {
         this.proposals = proposals;
     }
 
-    /** Returns false when there is no room now. */
+    /** Proposes a command. Returns false if back-pressured. */
     boolean offer(RebalanceAction action, long runId, List<RunMove> moves) {
         RebalanceCommandEncoder.MovesEncoder each = command.wrapAndApplyHeader(buffer, 0, header)
                 .action(action)

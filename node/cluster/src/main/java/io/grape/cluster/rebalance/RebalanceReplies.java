@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.IntToLongFunction;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Encodes the answers to operators. Thread: the inbound agent's. */
+/** Encodes and sends responses to rebalance requests. Confined to the inbound agent's thread. */
 final class RebalanceReplies {
-    /** A reply is one message. */
+    /** Keeps a response within one message. */
     private static final int MOST_MOVES = 1024;
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
@@ -21,15 +21,15 @@ final class RebalanceReplies {
     private final RebalanceReplyEncoder reply = new RebalanceReplyEncoder();
 
     /**
-     * What an operator hears.
+     * The contents of a response.
      *
-     * @param run             the plan, or what would be one
-     * @param states          of its moves
-     * @param isAutomatic     whether plans begin by themselves
-     * @param underReplicated groups that lack a replica
-     * @param atATime         shards that may be moving at a time
-     * @param etaMs           until it is done, or -1
-     * @param text            for people
+     * @param run the current run, or a plan that has not been started
+     * @param states the state of each move
+     * @param isAutomatic whether automatic rebalancing is enabled
+     * @param underReplicated number of groups with an unavailable replica
+     * @param atATime maximum number of concurrent migrations
+     * @param etaMs estimated time remaining, or -1 if unknown
+     * @param text human-readable explanation
      */
     record Said(
             RebalanceRun run,
@@ -41,9 +41,9 @@ final class RebalanceReplies {
             String text) {}
 
     /**
-     * Answers.
+     * Sends a response.
      *
-     * @param bytesHeld of a shard on its way, by its number
+     * @param bytesHeld maps a migrating shard to its staged bytes
      */
     void send(Asker asker, Said said, IntToLongFunction bytesHeld) {
         long sessionId = asker.sessionId();
@@ -76,7 +76,7 @@ final class RebalanceReplies {
         asker.replies().send(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + reply.encodedLength());
     }
 
-    /** What is sent twice in several rounds is not more than the shard. */
+    /** Returns a move's progress in bytes, capped at the shard's size because later rounds may copy a row again. */
     static long held(RunMove move, MoveState state, IntToLongFunction bytesHeld) {
         return switch (state) {
             case DONE -> move.bytes();

@@ -3,20 +3,21 @@ package io.grape.cluster.rebalance;
 import io.grape.shards.planner.PlannerLimits;
 
 /**
- * How a node plans when it leads group 0.
+ * The rebalance settings that a node applies while it leads the metadata group.
  *
- * @param limits      when balancing begins and ends, and how much moves at a time
- * @param isAutomatic whether plans begin by themselves
- * @param mostBytes   of shards that move at a time: new owners have the copies on the heap, and a checkpoint has several more of each
+ * @param limits thresholds for starting and stopping, and the concurrency limit
+ * @param isAutomatic whether rebalancing starts automatically
+ * @param mostBytes maximum total size of concurrently migrating shards; destinations stage them on the heap, and a
+ *     checkpoint creates several more copies
  */
 public record RebalanceSettings(PlannerLimits limits, boolean isAutomatic, long mostBytes) {
-    /** Of the heap. */
+    /** By default, migrating shards may total one sixteenth of the heap. */
     private static final int PART_OF_HEAP = 16;
 
-    /** Plans begin when an operator says so. */
+    /** Default limits, with rebalancing started only by an operator. */
     public static final RebalanceSettings MANUAL = new RebalanceSettings(PlannerLimits.DEFAULT, false);
 
-    /** As given, for nodes with as much heap as this one. */
+    /** Derives the byte limit from the local heap size, assuming that all nodes have the same. */
     public RebalanceSettings(PlannerLimits limits, boolean isAutomatic) {
         this(limits, isAutomatic, Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 
 /**
- * How fast a plan goes, from what this leader has seen of it, and so when it is done. Each move counts as its bytes and a little more, so that
- * empty shards count too. Thread: the inbound agent's.
+ * Estimates the remaining time of a rebalance run from the progress observed by this leader. Each move is weighted by
+ * its size plus a fixed overhead, so that empty shards also count. Confined to the inbound agent's thread.
  */
 final class RunPace {
     private static final long BYTES_A_MOVE = 64 * 1024;
@@ -23,7 +23,7 @@ final class RunPace {
     private long lastDone;
     private long total;
 
-    /** Looks at the plan that runs. */
+    /** Records the progress of the current run. */
     void saw(RebalanceRun run, RunProgress progress, IntToLongFunction bytesHeld, long nowNs) {
         long done = 0;
         total = 0;
@@ -45,7 +45,7 @@ final class RunPace {
         lastDone = done;
     }
 
-    /** Returns the milliseconds that are left at the pace so far, or -1. */
+    /** Returns the remaining time at the average rate so far, or -1 if unknown. */
     long etaMs(RebalanceRun run) {
         if (!run.isRunning() || run.isPaused() || run.runId() != runId || lastDone <= firstDone) {
             return UNKNOWN;

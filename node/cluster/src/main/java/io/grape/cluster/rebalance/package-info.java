@@ -1,8 +1,8 @@
 /**
- * Rebalancing on a running node: the plan of which shards groups should own, made and carried out by whoever leads group 0.
+ * Runs shard rebalancing on the metadata leader.
  *
- * <p>What is to be done next is decided in {@code io.grape.shards.rebalance} and {@code io.grape.shards.planner}; here it is
- * proposed, and operators are answered. Thread: the inbound agent's.
+ * <p>The planning logic is in {@code io.grape.shards.rebalance} and {@code io.grape.shards.planner}. This package
+ * proposes the resulting commands and handles admin requests, all on the inbound agent's thread.
  */
 @NullMarked
 package io.grape.cluster.rebalance;

@@ -31,7 +31,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Group 0 and two data groups on one node, without logs: what is proposed is applied when the test says so. */
+/** Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. */
 class CatalogSpreaderTest {
     private record Proposal(int groupId, UnsafeBuffer command) {}
 
@@ -77,7 +77,7 @@ class CatalogSpreaderTest {
         apply(0, request.buffer(), request.length());
     }
 
-    /** Runs the spreader and commits what it proposes. */
+    /** Runs the propagator, applies its proposals and returns their number. */
     private int spread() {
         proposals.clear();
         spreader.doWork(nowNs += TimeUnit.SECONDS.toNanos(3));
@@ -98,10 +98,10 @@ class CatalogSpreaderTest {
         Statuses.lead(statuses.get(1), true, 1);
         spread();
         create("points", 1);
-        assertThat(spread()).as("group 2 has no leader here").isEqualTo(1);
+        assertThat(spread()).as("this node does not lead group 2").isEqualTo(1);
         assertThat(names(1)).containsExactly("points");
         assertThat(names(2)).isEmpty();
-        assertThat(spread()).as("nothing is left to tell").isZero();
+        assertThat(spread()).as("nothing left to propagate").isZero();
         Statuses.lead(statuses.get(2), true, 5);
         assertThat(spread()).isEqualTo(1);
         assertThat(names(2)).containsExactly("points");
@@ -114,7 +114,7 @@ class CatalogSpreaderTest {
         ClusterState other = new ClusterState(new ShardRouter(FirstTable.of(32, 2, List.of(0))));
 
         assertThatThrownBy(() -> other.load(cluster.save()))
-                .hasMessageContaining("formed with 16 shards, this node was started with 32");
+                .hasMessageContaining("bootstrapped with 16 shards, but this node was started with 32");
     }
 
     @Test

@@ -26,7 +26,7 @@ import java.util.Objects;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What commands about replicas make of group 0's state and of the shard table. */
+/** Tests the effect of placement commands on the metadata state and the shard table. */
 class ClusterReplicasTest {
     private static final ShardTable TABLE = FirstTable.of(8, 2, List.of(1, 2, 3));
 
@@ -73,7 +73,7 @@ class ClusterReplicasTest {
         report(1, 5, 3, 2, 1);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch());
         apply(PlacementAction.WANT, 1, -1, 5, List.of(1, 2, 4), ReplicaRole.WANTED);
-        assertThat(router.table().epoch()).as("wanted is not yet there").isEqualTo(TABLE.epoch());
+        assertThat(router.table().epoch()).as("a new target alone does not change the table").isEqualTo(TABLE.epoch());
         report(1, 6, 1, 2, 4);
         assertThat(members(1)).containsExactly(1, 2, 4);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
@@ -121,7 +121,7 @@ class ClusterReplicasTest {
         apply(PlacementAction.DRAIN, 0, 2, 0, List.of(), ReplicaRole.WANTED);
         assertThat(cluster.changeNode(2, "host:2", false)).isEqualTo(ErrorCode.OK);
         assertThat(cluster.replicas().isDraining(2))
-                .as("it was there all the time")
+                .as("the node was never removed")
                 .isTrue();
         assertThat(cluster.changeNode(2, "", true)).isEqualTo(ErrorCode.OK);
         assertThat(cluster.replicas().isDraining(2)).isTrue();
@@ -134,7 +134,7 @@ class ClusterReplicasTest {
         HostedGroups hosted = new HostedGroups(List.of(hosted(0), hosted(1), hosted(2), hosted(3)), router, 3);
         assertThat(hosted.holds(1)).isTrue();
         assertThat(hosted.serves(1)).isTrue();
-        assertThat(hosted.serves(3)).as("not made yet").isFalse();
+        assertThat(hosted.serves(3)).as("not created yet").isFalse();
         assertThat(hosted.holds(3)).isTrue();
         report(1, 5, 1, 2);
         assertThat(hosted.holds(1)).isFalse();

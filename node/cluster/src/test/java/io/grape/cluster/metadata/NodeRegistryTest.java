@@ -14,14 +14,14 @@ class NodeRegistryTest {
         return registry.with(nodeId, endpoint);
     }
 
-    /** A number is never used again, so a cluster whose nodes are replaced now and then comes to many. */
+    /** Replacement nodes get new ids, so removed nodes accumulate over time. */
     @Test
     void nodesThatLeftTakeNoRoomFromThoseThatCome() {
         NodeRegistry registry = NodeRegistry.EMPTY;
         for (int node = 10; node < 10 + 2 * MOST; node++) {
             registry = joined(registry, node).with(node, "");
         }
-        assertThat(registry.judge(1, "")).as("a first member leaves").isEqualTo(ErrorCode.OK);
+        assertThat(registry.judge(1, "")).as("removing an initial member").isEqualTo(ErrorCode.OK);
         assertThat(registry.isRemoved(10)).isTrue();
     }
 
@@ -32,7 +32,7 @@ class NodeRegistryTest {
             registry = joined(registry, node);
         }
         assertThat(registry.judge(9, "host:9")).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
-        assertThat(registry.judge(10, "host:10")).as("again").isEqualTo(ErrorCode.OK);
+        assertThat(registry.judge(10, "host:10")).as("repeated addition").isEqualTo(ErrorCode.OK);
         assertThat(registry.judge(10, "")).isEqualTo(ErrorCode.OK);
         joined(registry.with(10, ""), 9);
     }

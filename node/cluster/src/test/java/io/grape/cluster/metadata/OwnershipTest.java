@@ -23,7 +23,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Who may write what, by the log of the group alone. */
+/** Tests that a group decides whether to accept a write from its own log alone. */
 class OwnershipTest {
     private static final ShardTable TABLE = FirstTable.of(64, 3, List.of(1, 2, 3));
 
@@ -42,7 +42,7 @@ class OwnershipTest {
         }
     };
 
-    /** Judges as the test says. */
+    /** Returns the ownership result chosen by the test. */
     private final GroupCommands commands = new GroupCommands() {
         @Override
         public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
@@ -105,7 +105,10 @@ class OwnershipTest {
         assertThat(replies).containsExactly("1: MIGRATING", "1: NOT_OWNER");
     }
 
-    /** NOT_OWNER would let the client send it to the new owner, which knows of this client no more than this group and would carry it out again. */
+    /**
+     * After NOT_OWNER the client would resend the write to the new owner, which has no record of the session either
+     * and would apply it twice.
+     */
     @Test
     void aGroupThatForgotTheClientDoesNotDisownAWriteThatItMayHaveCarriedOut() {
         haveCollection();
@@ -182,13 +185,13 @@ class OwnershipTest {
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
         assertThat(cluster.nodes()).containsExactly(1, 2, 3, 4);
         assertThat(router.table().groups().get(1).members())
-                .as("where data stand is planned")
+                .as("data group members are chosen by the planner")
                 .containsExactly(1, 2, 3);
-        assertThat(cluster.changeNode(4, "host:4", false)).as("again").isEqualTo(ErrorCode.OK);
+        assertThat(cluster.changeNode(4, "host:4", false)).as("repeated addition").isEqualTo(ErrorCode.OK);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
         assertThat(cluster.changeNode(4, "elsewhere:4", false)).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
         assertThat(cluster.changeNode(1, "", false))
-                .as("holds replicas of the data groups")
+                .as("the node still hosts data replicas")
                 .isEqualTo(ErrorCode.NODE_NOT_EMPTY);
         assertThat(cluster.nodes()).contains(1);
         assertThat(cluster.changeNode(1, "", true)).isEqualTo(ErrorCode.OK);

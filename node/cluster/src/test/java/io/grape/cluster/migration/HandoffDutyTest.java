@@ -43,14 +43,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Group 0 and two data groups on one node, without logs: what is proposed is applied when the test says so. */
+/** Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. */
 class HandoffDutyTest {
     private static final int COMMITS = 1_000;
-    /** Group 1 owns it at first. */
+    /** Initially owned by group 1. */
     private static final int SHARD = 0;
 
     private static final int DIMENSION = 64;
-    /** Some 7,000 points. */
+    /** About 7,000 points. */
     private static final long MAX_COPY_BYTES = 2 << 20;
 
     private record Proposal(int groupId, UnsafeBuffer command) {}
@@ -118,7 +118,7 @@ class HandoffDutyTest {
         }
     }
 
-    /** Lets the duty look, and commits what it proposes, until nothing is on its way, or for long. */
+    /** Polls the driver and commits its proposals for long enough to finish any migration. */
     private void run() {
         for (int i = 0; i < COMMITS; i++) {
             for (int look = 0; look < looksACommit; look++) {
@@ -157,7 +157,7 @@ class HandoffDutyTest {
                 .isInstanceOfSatisfying(
                         OwnedShards.class,
                         owned -> assertThat(owned.views(SHARD).destination().rounds())
-                                .as("rounds that were copied while another node led group 0")
+                                .as("rounds copied while another node led the metadata group")
                                 .isPositive());
 
         Statuses.lead(statuses.get(0), true, 3);
@@ -166,12 +166,12 @@ class HandoffDutyTest {
         assertThat(router.table().groupOf(SHARD)).isEqualTo(2);
     }
 
-    /** A shard's new owner must know the collections of every row that was there when the shard was sealed. */
+    /** The destination must have every collection that existed when the shard was sealed. */
     @Test
     void whatIsSeenOfAGroupBesideAShardIsNeverOlderThanTheShard() {
         beginExport();
         proposeToSource(HandoffAction.SEAL);
-        // The apply thread goes on between two questions.
+        // Simulate the apply thread advancing between two reads.
         whenAsked = this::commit;
         SeenShard seen = new HandoffPeers(groups, cluster, HandoffPeers.NOBODY).see(migration(), 1);
         assertThat(applied[1]).isEqualTo(2);
@@ -179,7 +179,10 @@ class HandoffDutyTest {
                 .isGreaterThanOrEqualTo(seen.views().source().holding().sealedIndex());
     }
 
-    /** What is committed must be applied, by every replica, and again after each start. */
+    /**
+     * Capacity must be checked before the commit, after which every replica has to apply the rows, including on
+     * replay.
+     */
     @Test
     void aShardForWhichTheOtherGroupHasNoRoomStaysWhereItIs(@TempDir Path directory) {
         assertThat(ownerAfterMove(directory, 5_000, 2L << 20)).isEqualTo(1);
@@ -217,7 +220,7 @@ class HandoffDutyTest {
             duty.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
         }
 
-        assertThat(proposals.size()).as("in ten seconds").isEqualTo(27);
+        assertThat(proposals.size()).as("proposals in ten seconds").isEqualTo(27);
     }
 
     @Test
@@ -226,7 +229,7 @@ class HandoffDutyTest {
         beginExport();
         proposeToSource(HandoffAction.SEAL);
         commit();
-        // A closed store refuses to be read.
+        // Any read from a closed store throws.
         machines.get(1).catalog().all().getFirst().store().close();
 
         proposeToSource(HandoffAction.SEAL);
@@ -276,7 +279,7 @@ class HandoffDutyTest {
         machines.forEach(StateMachine::close);
     }
 
-    /** Gives group 1 so many points in some of its shards, and the stores of group 2 a budget. */
+    /** Inserts points into the given shards of group 1 and sets the store budget of group 2. */
     private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
         stores = groupId -> (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
@@ -297,7 +300,10 @@ class HandoffDutyTest {
         }
     }
 
-    /** Asks for a shard of so many points to go to group 2; its owner must have them all in the end. */
+    /**
+     * Requests the migration of a populated shard to group 2, checks that no point is lost and returns the final
+     * owner.
+     */
     private int ownerAfterMove(Path directory, int points, long budgetBytes) {
         fill(directory, List.of(SHARD), points, budgetBytes);
         assertThat(duty.request(SHARD, 2, ShardMoves.Told.NOBODY)).isEqualTo(ErrorCode.OK);

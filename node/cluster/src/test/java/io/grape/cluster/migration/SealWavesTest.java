@@ -24,12 +24,12 @@ class SealWavesTest {
         waves.look(1, Clients.NONE);
         assertThat(joining(7, 1)).isEqualTo(1);
         waves.look(2, Clients.NONE);
-        assertThat(joining(7, 3)).as("the first is on its way").isZero();
+        assertThat(joining(7, 3)).as("the first batch is in flight").isZero();
         waves.look(3, Clients.NONE);
         waves.saw(7);
         assertThat(joining(7, 3)).isZero();
         waves.look(4, Clients.NONE);
-        assertThat(joining(7, 3)).as("it was sealed a look ago").isZero();
+        assertThat(joining(7, 3)).as("a shard was sealed in the previous poll").isZero();
         waves.look(5, Clients.NONE);
         assertThat(joining(7, 40)).isEqualTo(SealWaves.MOST);
     }
@@ -60,7 +60,7 @@ class SealWavesTest {
             waves.saw(7);
         }
         waves.look(1_050, Clients.WAITING);
-        assertThat(joining(7, 3)).as("the wave took 10 ns, and ended 40 ago").isZero();
+        assertThat(joining(7, 3)).as("the batch took 10 ns and ended 40 ns ago").isZero();
         waves.look(1_169, Clients.WAITING);
         assertThat(joining(7, 3)).isZero();
         waves.look(1_170, Clients.WAITING);
@@ -78,7 +78,7 @@ class SealWavesTest {
         waves.saw(8);
         waves.look(endNs + 1, Clients.WAITING);
         waves.look(endNs + 2, Clients.NONE);
-        assertThat(joining(7, 1)).as("nobody waits").isEqualTo(1);
+        assertThat(joining(7, 1)).as("no client load").isEqualTo(1);
         waves.look(endNs + TimeUnit.SECONDS.toNanos(1) - 1, Clients.WAITING);
         assertThat(joining(8, 1)).isZero();
         waves.look(endNs + TimeUnit.SECONDS.toNanos(1), Clients.WAITING);
@@ -107,7 +107,7 @@ class SealWavesTest {
         assertThat(joining(7, 1)).isOne();
     }
 
-    /** Has a wave after the longest pause, and returns its size. */
+    /** Runs one batch after the maximum pause and returns its size. */
     private int wave(Clients clients, long tookNs) {
         nowNs += TimeUnit.SECONDS.toNanos(1);
         waves.look(nowNs, clients);

@@ -44,7 +44,7 @@ class ClusterLoadsTest {
         return !isCut;
     }
 
-    /** Returns the messages that left. */
+    /** Advances the clock, polls both nodes and returns the number of messages sent. */
     private int turn(long laterMs) {
         int before = sent.size();
         nowNs += laterMs * MS;
@@ -67,7 +67,7 @@ class ClusterLoadsTest {
         isCut = true;
         turn(90_000);
         listener.forPlans(cpuNs, heldBytes);
-        assertThat(cpuNs[7]).as("what was heard long ago is forgotten").isEqualTo(10);
+        assertThat(cpuNs[7]).as("old reports expire").isEqualTo(10);
     }
 
     @Test
@@ -76,17 +76,17 @@ class ClusterLoadsTest {
         counted[7] = load(7, 30, 41);
         counted[9] = load(9, 1, 0);
         assertThat(turn(100)).isEqualTo(1);
-        assertThat(turn(50)).as("ten a second at most").isZero();
+        assertThat(turn(50)).as("at most ten reports per second").isZero();
         assertThat(turn(100)).as("nothing changed").isZero();
         ShardLoad sum = listener.all()[7];
         assertThat(sum.now().reads()).isEqualTo(40);
-        assertThat(sum.now().writes()).as("applied twice, written once").isEqualTo(30);
+        assertThat(sum.now().writes()).as("a write applied on two replicas counts once").isEqualTo(30);
         assertThat(sum.usual().cpuNs()).isEqualTo(40);
         assertThat(sum.rows()).isEqualTo(41);
         assertThat(listener.all()[9].groupId()).isEqualTo(3);
         assertThat(listener.all()[8].isNone()).isTrue();
         counted[7] = load(7, 31, 41);
-        assertThat(turn(100)).as("less than a tenth").isZero();
+        assertThat(turn(100)).as("changed by less than a tenth").isZero();
         counted[7] = load(7, 60, 41);
         assertThat(turn(100)).isEqualTo(1);
         assertThat(listener.all()[7].now().reads()).isEqualTo(70);
@@ -114,14 +114,14 @@ class ClusterLoadsTest {
         isCut = true;
         turn(100);
         isCut = false;
-        assertThat(turn(100)).as("did not leave").isEqualTo(1);
-        assertThat(turn(30_000)).as("half a minute later").isEqualTo(1);
+        assertThat(turn(100)).as("retry after a failed send").isEqualTo(1);
+        assertThat(turn(30_000)).as("refresh after 30 seconds").isEqualTo(1);
         leader = 4;
-        assertThat(turn(100)).as("to another leader").isEqualTo(1);
+        assertThat(turn(100)).as("report to the new leader").isEqualTo(1);
         leader = -1;
         assertThat(turn(100)).isZero();
         leader = 2;
-        assertThat(turn(100)).as("to itself").isZero();
+        assertThat(turn(100)).as("the leader does not report to itself").isZero();
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Rates of shards from what was counted, and CPU time divided by it. */
+/** Tests the conversion of shard counters into rates and the apportioning of CPU time. */
 class LoadSamplerTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -61,7 +61,7 @@ class LoadSamplerTest {
             spun += Integer.toString(i).hashCode();
         }
         sampler.sample(2 * SECOND_NS);
-        assertThat(cpuNs(sampler, 3)).as("after %d", spun).isPositive();
+        assertThat(cpuNs(sampler, 3)).as("CPU time after busy loop (result %d)", spun).isPositive();
         assertThat(cpuNs(sampler, 2)).isCloseTo(0, within(1e-9));
         assertThat(sampler.loads()[2].now().writes()).isPositive();
         assertThat(sampler.loads()[2].groupId()).isEqualTo(1);
@@ -71,7 +71,7 @@ class LoadSamplerTest {
     void rowsAreThoseThatWereCountedLast() {
         GroupLoads loads = new GroupLoads(1, 4, counters, () -> held, () -> counted, 0);
         loads.count();
-        assertThat(load(loads, 1).rows()).as("when replicas were compared").isEqualTo(10);
+        assertThat(load(loads, 1).rows()).as("row count from the last consistency check").isEqualTo(10);
         counted.begin(1);
         Map.of(0, 29, 1, 12, 3, 1).forEach(counted::addLive);
         Map.of(0, 4, 2, 3).forEach(counted::addDeleted);
@@ -80,7 +80,7 @@ class LoadSamplerTest {
         assertThat(loads.readWork()).as("a search of 42 rows").isEqualTo(42);
         assertThat(load(loads, 1).rows()).isEqualTo(12);
         assertThat(load(loads, 0).deletedRows()).isEqualTo(4);
-        assertThat(load(loads, 2).isNone()).as("rows that still take room").isFalse();
+        assertThat(load(loads, 2).isNone()).as("deleted rows still occupy space").isFalse();
     }
 
     private static ShardLoad load(GroupLoads loads, int shard) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Who is suspected, by frames and by time alone. */
+/** Tests failure detection with synthetic frames and a simulated clock. */
 class PeerWatchTest {
     private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 

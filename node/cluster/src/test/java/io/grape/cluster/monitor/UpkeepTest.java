@@ -45,10 +45,13 @@ class UpkeepTest {
     @Test
     void aClusterThatDoesNextToNothingIsNotRebalancedForIt() {
         assertThat(stats(MS).load(3)).isZero();
-        assertThat(stats(MS).bytes(3)).as("known nevertheless").isEqualTo(80);
+        assertThat(stats(MS).bytes(3)).as("size is still reported").isEqualTo(80);
     }
 
-    /** A dead node that was emptied is a member of group 0 until it is removed, and its group's shards must go before. */
+    /**
+     * A failed, drained node stays in the metadata group until it is removed, and its home group's shards must
+     * migrate first.
+     */
     @Test
     void aSilentNodeThatHoldsNoShardsHoldsNoShardUp() {
         ShardTable formed = FirstTable.of(SHARDS, 1, List.of(1, 2));
@@ -68,7 +71,7 @@ class UpkeepTest {
                 HandoffMeter.unlimited(),
                 RebalanceSettings.MANUAL,
                 0);
-        assertThat(upkeep.underReplicated()).as("what holds shards up").isZero();
-        assertThat(upkeep.degraded()).as("what the metric tells").isEqualTo(1);
+        assertThat(upkeep.underReplicated()).as("groups that block rebalancing").isZero();
+        assertThat(upkeep.degraded()).as("groups reported by the metric").isEqualTo(1);
     }
 }

@@ -26,7 +26,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Nodes on one thread and one clock. Each {@link #turn} is a millisecond. */
+/** A single-threaded test cluster with a simulated clock. Each {@link #turn} advances the clock by one millisecond. */
 final class PlacementCluster implements AutoCloseable {
     static final int SHARDS = 16;
 
@@ -52,7 +52,7 @@ final class PlacementCluster implements AutoCloseable {
         this(directory, founders, groups, rules, false);
     }
 
-    /** As given, with plans that begin by themselves. */
+    /** Creates a cluster, optionally with automatic rebalancing. */
     PlacementCluster(Path directory, int founders, int groups, PlacementRules rules, boolean isAutomatic) {
         this.isAutomatic = isAutomatic;
         this.directory = directory;
@@ -81,7 +81,7 @@ final class PlacementCluster implements AutoCloseable {
         return running.containsKey(nodeId);
     }
 
-    /** The node starts on an empty disk from now on. */
+    /** Gives the node an empty data directory and a new storage id for its next start. */
     void replaceDisk(int nodeId) {
         disks.merge(nodeId, 1, Integer::sum);
     }
@@ -132,7 +132,7 @@ final class PlacementCluster implements AutoCloseable {
     void run(String what, BooleanSupplier until) throws Exception {
         long deadlineNs = nowNs + PATIENCE_NS;
         while (!until.getAsBoolean()) {
-            assertThat(nowNs).as("waited for: %s; %s", what, this).isLessThan(deadlineNs);
+            assertThat(nowNs).as("timed out waiting for %s; %s", what, this).isLessThan(deadlineNs);
             turn();
         }
     }
@@ -157,12 +157,12 @@ final class PlacementCluster implements AutoCloseable {
     }
 
     PlacementNode at(int nodeId) {
-        return Objects.requireNonNull(running.get(nodeId), "node " + nodeId + " does not run");
+        return Objects.requireNonNull(running.get(nodeId), "node " + nodeId + " is not running");
     }
 
-    /** Returns the node that leads group 0, once there is one that has applied all. */
+    /** Waits for a metadata leader that has applied the entries of earlier terms, and returns it. */
     PlacementNode decider() throws Exception {
-        run("a leader of group 0", () -> {
+        run("a metadata leader", () -> {
             int leader = leader(0);
             return leader > 0 && at(leader).applied(0) >= at(leader).raft(0).termStartIndex();
         });
@@ -173,7 +173,7 @@ final class PlacementCluster implements AutoCloseable {
         return Objects.requireNonNull(decider().cluster().replicas().of(groupId));
     }
 
-    /** Proposes until group 0 says what was wanted: a leader may fall in between. */
+    /** Retries a proposal until it is applied, since a leader change may drop it. */
     void ask(String what, Wish wish, BooleanSupplier seen) throws Exception {
         long nextNs = nowNs;
         while (!seen.getAsBoolean()) {
@@ -186,12 +186,12 @@ final class PlacementCluster implements AutoCloseable {
         assertThat(what).isNotEmpty();
     }
 
-    /** Something to be proposed. */
+    /** Proposes a placement command. */
     interface Wish {
         void propose(PlacementCommands commands) throws Exception;
     }
 
-    /** Lets a node join, or leave if the endpoint is empty. */
+    /** Adds a node, or removes it if the endpoint is empty. */
     void changeNode(int nodeId, String endpoint, boolean isForced) throws Exception {
         boolean joins = !endpoint.isEmpty();
         while (decider().cluster().nodes().contains(nodeId) != joins) {
@@ -212,7 +212,10 @@ final class PlacementCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the voters of a group as its leader has them, or nothing while it has none or they change. */
+    /**
+     * Returns the voters according to the group's leader, or an empty list if there is no leader or a change is in
+     * progress.
+     */
     List<Integer> voters(int groupId) {
         int leader = leader(groupId);
         List<Integer> voters = new ArrayList<>();
@@ -225,7 +228,7 @@ final class PlacementCluster implements AutoCloseable {
         return voters;
     }
 
-    /** A group commits and applies something new on each of its voters that runs. */
+    /** Asserts that the group commits a new entry and applies it on every running voter. */
     void assertWorks(int groupId) throws Exception {
         run("a leader of group " + groupId, () -> leader(groupId) > 0);
         PlacementNode leader = at(leader(groupId));
@@ -237,17 +240,17 @@ final class PlacementCluster implements AutoCloseable {
                 () -> voters(groupId).stream().filter(this::runs).allMatch(node -> at(node).applied(groupId) > before));
     }
 
-    /** Whether every group that serves stands where group 0 wants it, and group 0 knows. */
+    /** Returns whether every group's reported membership matches its target. */
     boolean isSettled() {
         int leader = leader(0);
         return leader > 0 && at(leader).cluster().replicas().groups().stream().allMatch(GroupReplicas::isSettled);
     }
 
-    /** All nodes that run have the same record once they have applied the same. */
+    /** Asserts that all running members have the same metadata state at the same applied index. */
     void assertSameRecord() throws Exception {
         PlacementNode decider = decider();
         run(
-                "group 0 applied everywhere",
+                "all members to apply the metadata log",
                 () -> running.values().stream()
                         .filter(node -> decider.raft(0).membership().isMember(node.nodeId()))
                         .allMatch(node -> node.applied(0) == decider.applied(0)));

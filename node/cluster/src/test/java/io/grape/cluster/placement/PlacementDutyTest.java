@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of groups and replicas as nodes join, are emptied, leave and stay down. */
+/** Tests group and replica placement as nodes join, drain, leave and fail. */
 class PlacementDutyTest {
     private static final long TIMEOUT_NS = 100_000_000;
     private static final PlacementRules EVERYWHERE =
@@ -43,7 +43,7 @@ class PlacementDutyTest {
 
     @Test
     void theFounderOfAGroupDoesNotRestBeforeItHasReportedIt() throws Exception {
-        // Only if all of its other groups are settled by then, which depends on when it starts.
+        // The reconciler could idle only if all its other groups are settled, which depends on the start time.
         for (int lateMs = 0; lateMs < 200; lateMs += 40) {
             try (PlacementCluster cluster = new PlacementCluster(directory.resolve("" + lateMs), 1, 1, EVERYWHERE)) {
                 cluster.changeNode(2, "localhost:2", false);
@@ -70,7 +70,7 @@ class PlacementDutyTest {
                 assertThat(cluster.voters(group)).containsExactly(1, 2, 3, 4, 5);
             }
             cluster.run(
-                    "each node leads its own",
+                    "each node to lead its home group",
                     () -> IntStream.rangeClosed(1, 5).allMatch(node -> cluster.leader(node) == node));
             assertThat(cluster.decider().cluster().table().groups()).hasSize(6);
             for (int group = 0; group <= 5; group++) {
@@ -93,17 +93,17 @@ class PlacementDutyTest {
             for (int group = 2; group <= 4; group++) {
                 assertThat(cluster.told(group).voters()).hasSize(3).doesNotContain(1);
             }
-            cluster.run("the shards of group 1 to go to the others", () -> phase(cluster, 1) == GroupPhase.PARKED);
+            cluster.run("the shards of group 1 to migrate", () -> phase(cluster, 1) == GroupPhase.PARKED);
             assertThat(cluster.decider().cluster().table().groups()).hasSize(4);
             cluster.changeNode(1, "", false);
             cluster.run(
-                    "node 1 to have left group 0",
+                    "node 1 to leave the metadata group",
                     () -> !cluster.voters(0).isEmpty() && !cluster.voters(0).contains(1));
             cluster.kill(1);
             for (int group = 0; group <= 4; group++) {
                 cluster.assertWorks(group);
             }
-            cluster.run("the drain to be forgotten", () -> !drains(cluster, 1));
+            cluster.run("the drain record to be deleted", () -> !drains(cluster, 1));
         }
     }
 
@@ -119,7 +119,7 @@ class PlacementDutyTest {
             assertThat(cluster.decider().cluster().table().groups()).hasSize(2);
             cluster.kill(2);
             join(cluster, 3);
-            cluster.run("group 2 serves again", () -> isFormed(cluster, 2) && cluster.isSettled());
+            cluster.run("group 2 to serve again", () -> isFormed(cluster, 2) && cluster.isSettled());
             assertThat(cluster.told(2).home()).isEqualTo(3);
             cluster.assertWorks(2);
         }
@@ -147,12 +147,12 @@ class PlacementDutyTest {
     @Test
     void aDrainThatIsCancelledLetsTheNodeHoldReplicasAgain() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, EVERYWHERE)) {
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             cluster.ask("a drain", commands -> commands.drain(new Drain(2, -1, false)), () -> drains(cluster, 2));
             cluster.run("node 2 to be empty", () -> held(cluster, 2) == 0 && cluster.isSettled());
             assertThat(cluster.leader(2)).isNotEqualTo(2);
-            cluster.ask("its end", commands -> commands.cancelDrain(2), () -> !drains(cluster, 2));
-            cluster.run("node 2 to hold all again", () -> held(cluster, 2) == 3 && cluster.isSettled());
+            cluster.ask("drain cancellation", commands -> commands.cancelDrain(2), () -> !drains(cluster, 2));
+            cluster.run("node 2 to host all groups again", () -> held(cluster, 2) == 3 && cluster.isSettled());
             cluster.run("group 2 to serve again", () -> phase(cluster, 2) == GroupPhase.SERVING);
         }
     }
@@ -160,12 +160,12 @@ class PlacementDutyTest {
     @Test
     void aNodeThatIsDownIsReplacedWithoutItsHelp() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, THREE)) {
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             cluster.kill(2);
             join(cluster, 4);
             cluster.ask("a replacement", commands -> commands.drain(new Drain(2, 4, false)), () -> drains(cluster, 2));
             cluster.run(
-                    "node 4 in its place", () -> held(cluster, 2) == 0 && held(cluster, 4) >= 3 && cluster.isSettled());
+                    "node 4 to replace node 2", () -> held(cluster, 2) == 0 && held(cluster, 4) >= 3 && cluster.isSettled());
             cluster.changeNode(2, "", true);
             cluster.run("node 2 to have left", () -> cluster.voters(0).equals(List.of(1, 3, 4)));
             for (int group = 0; group <= 3; group++) {
@@ -179,7 +179,7 @@ class PlacementDutyTest {
         PlacementRules rules = new PlacementRules(3, false, 2, 2_000_000_000L, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 2, rules)) {
             join(cluster, 4);
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             cluster.run("leaders", () -> cluster.leader(1) > 0 && cluster.leader(2) > 0);
             int down = 2;
             cluster.kill(down);
@@ -189,15 +189,15 @@ class PlacementDutyTest {
             assertThat(cluster.voters(1)).hasSize(3);
             cluster.start(down);
             cluster.run("the drain to end", () -> !drains(cluster, down));
-            cluster.run("replicas for it", () -> held(cluster, down) > 0 && cluster.isSettled());
+            cluster.run("the recovered node to receive replicas", () -> held(cluster, down) > 0 && cluster.isSettled());
         }
     }
 
-    /** Two of three are enough to go on, and the two that would be left are not while one of them is down. */
+    /** With one node down, three voters still have a quorum, but the two left after the drain would not. */
     @Test
     void noGroupLosesItsMajorityToADrainWhileAnotherNodeIsDown() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, EVERYWHERE)) {
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             cluster.kill(2);
             cluster.pass(500);
             cluster.ask("a drain", commands -> commands.drain(new Drain(3, -1, false)), () -> drains(cluster, 3));
@@ -210,11 +210,11 @@ class PlacementDutyTest {
         }
     }
 
-    /** The dead one leaves first: without the living one the group could not go on. */
+    /** The failed node must be removed first, because the quorum depends on the healthy one. */
     @Test
     void aLivingNodeAndADeadOneAreEmptiedTogether() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, EVERYWHERE)) {
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             cluster.kill(3);
             cluster.pass(500);
             cluster.decider().commands().drain(new Drain(2, -1, false));
@@ -224,7 +224,7 @@ class PlacementDutyTest {
         }
     }
 
-    /** The drain finds a group that was made for the node and that nobody has heard of. */
+    /** The drain starts when the node's home group has been created but not yet reported. */
     @Test
     void aNodeThatDiesBeforeItFoundsItsGroupIsEmptiedOnceItIsBack() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, EVERYWHERE)) {
@@ -272,7 +272,7 @@ class PlacementDutyTest {
         }
     }
 
-    /** The group of a node that left is kept by others, of which one may die for good as well. */
+    /** The remaining nodes host a parked group, and one of them may also fail permanently. */
     @Test
     void theDeathOfANodeThatKeepsAParkedGroupHoldsNoReplacementUp() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, EVERYWHERE)) {
@@ -291,7 +291,7 @@ class PlacementDutyTest {
         }
     }
 
-    /** Until then the log may speak of its old disk, and ask for a group to be founded that others hold by now. */
+    /** Earlier entries refer to the old storage and could make the node bootstrap a group that already exists. */
     @Test
     void aNodeOnAnotherDiskHeedsGroup0OnceTheMembersThatNameTheDiskAreApplied() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, EVERYWHERE)) {
@@ -305,7 +305,7 @@ class PlacementDutyTest {
             cluster.start(4);
             RaftGroup metadata = cluster.at(4).raft(0);
             assertThat(new DiskOfNode(metadata, () -> Long.MAX_VALUE).getAsBoolean())
-                    .as("before anybody names the disk")
+                    .as("before the membership contains the new storage id")
                     .isFalse();
             cluster.run("node 4 in group 4", () -> cluster.voters(4).contains(4) && cluster.isSettled());
             long named = metadata.configurationIndex();
@@ -323,17 +323,17 @@ class PlacementDutyTest {
         assertThat(cluster.told(node).isReported()).isFalse();
     }
 
-    /** Group 0 cannot know whether the group's leader has begun to take the node in. */
+    /** The metadata group cannot tell whether the group's leader has started to add the node. */
     @Test
     void aWishThatIsTakenBackAtOnceLeavesNoNodeNamed() throws Exception {
         PlacementRules rules = new PlacementRules(3, false, 1, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, rules)) {
             join(cluster, 4);
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             long index = cluster.told(1).configurationIndex();
             cluster.decider().commands().want(new PlacementPlan.Want(1, index, List.of(1, 2, 4)), true);
             cluster.decider().commands().want(new PlacementPlan.Want(1, index, List.of(1, 2, 3)), true);
-            cluster.run("both wishes", () -> groups(cluster).getFirst().isPinned());
+            cluster.run("both assignments", () -> groups(cluster).getFirst().isPinned());
             assertThat(cluster.told(1).wanted()).containsExactly(1, 2, 3);
             cluster.run("node 4 to be free", () -> held(cluster, 4) == 0 && cluster.isSettled());
             cluster.assertSameRecord();
@@ -344,15 +344,15 @@ class PlacementDutyTest {
     void aPlanThatLandsBehindAWishOfAPersonDoesNotReplaceIt() throws Exception {
         PlacementRules rules = new PlacementRules(PlacementPlan.EVERY_NODE, false, 1, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, rules)) {
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("the initial placement to settle", cluster::isSettled);
             PlacementNode decider = cluster.decider();
             long index = cluster.told(1).configurationIndex();
             decider.aheadOfNextPlan(() ->
                     decider.commands().want(new PlacementPlan.Want(1, index, List.of(1, 2)), true));
             join(cluster, 4);
-            cluster.run("the wish", () -> groups(cluster).getFirst().wanted().size() != 3);
+            cluster.run("the operator's assignment", () -> groups(cluster).getFirst().wanted().size() != 3);
             cluster.pass(1_000);
-            cluster.run("replicas as wanted", cluster::isSettled);
+            cluster.run("replicas to match the target", cluster::isSettled);
             assertThat(cluster.told(1).isPinned()).isTrue();
             assertThat(cluster.told(1).voters()).containsExactly(1, 2);
         }
@@ -361,7 +361,7 @@ class PlacementDutyTest {
     private static void join(PlacementCluster cluster, int node) throws Exception {
         cluster.changeNode(node, "host:" + node, false);
         cluster.start(node);
-        cluster.run("node " + node + " in group 0", () -> cluster.voters(0).contains(node));
+        cluster.run("node " + node + " to become a metadata voter", () -> cluster.voters(0).contains(node));
     }
 
     private static List<GroupReplicas> groups(PlacementCluster cluster) {

@@ -51,7 +51,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
-/** A node with a real journal, real groups and everything that moves replicas, and shards, but no points: the test turns it by hand. */
+/**
+ * A test node with a real journal, Raft groups, placement and migration, but no point storage. The test drives its
+ * duty cycle.
+ */
 final class PlacementNode {
     private static final ApplyAgent.Turn TURN = ApplyAgent.Turn.of(64);
 
@@ -144,7 +147,7 @@ final class PlacementNode {
                 net::nowNs));
     }
 
-    /** The next wish of this node's own plans lands right behind what is asked here. */
+    /** Runs a hook once, just before the placement controller proposes its next assignment. */
     void aheadOfNextPlan(Runnable ask) {
         askedAhead = ask;
     }
@@ -212,7 +215,7 @@ final class PlacementNode {
         return commands;
     }
 
-    /** Ends as a killed process does. */
+    /** Stops the node without a graceful shutdown. */
     void kill() {
         states.forEach(StateMachine::close);
         journal.close();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A replica moves from node 1 to node 4 while a node is killed at each step of the way. */
+/** Moves a replica from node 1 to node 4, killing a node at each step of the move in turn. */
 class ReplicaMoveCrashTest {
     private static final int GROUP = 1;
     private static final int FROM = 1;
@@ -22,7 +22,7 @@ class ReplicaMoveCrashTest {
     @TempDir
     private Path directory;
 
-    /** How far the members are, as the group's leader has them. */
+    /** Progress of the move according to the group's leader. */
     private enum Step {
         WANTED,
         LEARNER,
@@ -66,8 +66,8 @@ class ReplicaMoveCrashTest {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, RULES)) {
             cluster.changeNode(TO, "host:4", false);
             cluster.start(TO);
-            cluster.run("node 4 votes in group 0", () -> cluster.voters(0).contains(TO));
-            cluster.run("a known start", cluster::isSettled);
+            cluster.run("node 4 to become a metadata voter", () -> cluster.voters(0).contains(TO));
+            cluster.run("the initial placement to settle", cluster::isSettled);
             GroupReplicas before = cluster.told(GROUP);
             List<Integer> wanted = List.of(2, 3, TO);
             PlacementPlan.Want want = new PlacementPlan.Want(GROUP, before.configurationIndex(), wanted);
@@ -80,7 +80,7 @@ class ReplicaMoveCrashTest {
             cluster.kill(killed);
             cluster.pass(700);
             if (victim == Victim.SOURCE && step != Step.REPORTED) {
-                // Nobody needs the source.
+                // The move must complete without the source node.
                 cluster.run("the move without its source", () -> isDone(cluster, wanted));
             }
             cluster.start(killed);

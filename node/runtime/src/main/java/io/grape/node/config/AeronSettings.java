@@ -7,31 +7,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which media driver carries the node's streams, and how and where the threads around it wait.
+ * Media driver, idle strategy and CPU affinity settings.
  *
- * @param external  use a driver that runs already, in {@code directory}
- * @param directory of the driver; null lets an embedded driver choose one of its own
- * @param idle      how the node's threads and an embedded driver's wait for work
- * @param threads   which threads do an embedded driver's work: auto, poller, shared or dedicated
- * @param processors of those of the {@link #BOUND_THREADS} that are to run on one only, by the system's numbers
+ * @param external whether to use a driver that is already running in {@code directory}
+ * @param directory the driver's directory, or null to let an embedded driver choose one
+ * @param idle idle strategy of the node's threads and the embedded driver
+ * @param threads threading mode of the embedded driver: auto, poller, shared or dedicated
+ * @param processors maps names from {@link #BOUND_THREADS} to the CPU to which each thread is pinned
  */
 public record AeronSettings(
         boolean external, @Nullable String directory, IdleMode idle, String threads, Map<String, Integer> processors) {
-    /** Threads that may be given a processor: those that clients wait for. */
-    public static final List<String> BOUND_THREADS = List.of("pipeline", "force", "apply", "query");
+    /** The threads on the request path, which may be pinned to a CPU. */
+    public static final List<String> BOUND_THREADS = List.of("pipeline", "sync", "apply", "query");
 
-    /** By the number of processors. */
+    /** Selects the threading mode from the number of processors. */
     public static final String AUTO = "auto";
 
-    /** As given, with threads that back off. */
+    /** Uses the backoff idle strategy, automatic threading mode and no CPU affinity. */
     public AeronSettings(boolean external, @Nullable String directory) {
         this(external, directory, IdleMode.BACKOFF, AUTO, Map.of());
     }
 
-    /** Checks the values, but not that this machine has the processors, and copies the map. */
+    /** Validates the settings and copies the map. Processor availability is checked at node startup. */
     public AeronSettings {
         if (external && directory == null) {
-            throw NodeConfig.invalid("aeron.external: an external driver needs aeron.directory");
+            throw NodeConfig.invalid("aeron.external: an external driver requires aeron.directory");
         }
         driverThreads(threads);
         processors = Map.copyOf(processors);
@@ -40,7 +40,7 @@ public record AeronSettings(
                 throw NodeConfig.invalid("threads.processors: '" + thread + "' is not one of " + BOUND_THREADS);
             }
             if (processor < 0) {
-                throw NodeConfig.invalid("threads.processors: " + processor + " is no number of a processor");
+                throw NodeConfig.invalid("threads.processors: " + processor + " is not a valid CPU number");
             }
         });
     }
@@ -49,12 +49,12 @@ public record AeronSettings(
         return DriverThreads.of(name, Runtime.getRuntime().availableProcessors());
     }
 
-    /** Returns which threads do an embedded driver's work on this machine. */
+    /** Resolves the embedded driver's threading mode for this machine. */
     public DriverThreads driverThreads() {
         return driverThreads(threads);
     }
 
-    /** Returns a driver inside the process. */
+    /** Returns the default settings for an embedded driver. */
     public static AeronSettings embedded() {
         return new AeronSettings(false, null);
     }

@@ -1,15 +1,15 @@
 package io.grape.node.config;
 
 /**
- * When a group's state is saved, and how much of the log stays behind it.
+ * Checkpoint triggers, log retention and snapshot transfer limits.
  *
- * @param entries          entries applied since the last checkpoint from which another is taken
- * @param journalMib       MiB written to the journal since then from which another is taken
- * @param intervalSeconds  time since then after which another is taken if more was applied than the passing of time
- * @param trailingEntries  entries that stay in the log for followers that are a little behind
- * @param trailingMib      MiB of the journal from which on fewer of them stay
- * @param sendMibPerSecond most MiB a second that a node sends of snapshots, all groups together
- * @param sendStreams      most followers that a node sends a snapshot to at a time, all groups together
+ * @param entries number of applied entries that triggers a checkpoint
+ * @param journalMib journal growth that triggers a checkpoint
+ * @param intervalSeconds elapsed time that triggers a checkpoint, unless only clock entries were applied
+ * @param trailingEntries log entries retained before a checkpoint for lagging followers
+ * @param trailingMib journal size above which fewer trailing entries are retained
+ * @param sendMibPerSecond maximum snapshot send rate of a node, across all groups
+ * @param sendStreams maximum concurrent outgoing snapshots of a node, across all groups
  */
 public record CheckpointSettings(
         int entries,
@@ -23,7 +23,7 @@ public record CheckpointSettings(
     private static final int USUAL_TRAILING_MIB = 64;
     private static final int USUAL_STREAMS = 2;
 
-    /** Checks the values. */
+    /** Validates the settings. */
     public CheckpointSettings {
         if (entries < 1 || journalMib < 1 || intervalSeconds < 1 || trailingEntries < 0 || sendMibPerSecond < 1) {
             throw NodeConfig.invalid("checkpoint.entries, checkpoint.journal-mib, checkpoint.interval-s and "
@@ -33,11 +33,11 @@ public record CheckpointSettings(
             throw NodeConfig.invalid("checkpoint.trailing-mib must be at least 0, not " + trailingMib);
         }
         if (sendStreams < 1 || sendStreams > MOST_STREAMS) {
-            throw NodeConfig.invalid("checkpoint.send-streams must be 1 to " + MOST_STREAMS + ", not " + sendStreams);
+            throw NodeConfig.invalid("checkpoint.send-streams must be between 1 and " + MOST_STREAMS + ", but is " + sendStreams);
         }
     }
 
-    /** With the usual number of streams and bytes that stay. */
+    /** Uses the defaults for {@code trailingMib} and {@code sendStreams}. */
     public CheckpointSettings(
             int entries, int journalMib, int intervalSeconds, int trailingEntries, int sendMibPerSecond) {
         this(
@@ -50,7 +50,10 @@ public record CheckpointSettings(
                 USUAL_STREAMS);
     }
 
-    /** Returns a checkpoint every 100,000 entries, 256 MiB of journal or 5 minutes; 10,000 entries stay, or 64 MiB; 64 MiB/s to 2. */
+    /**
+     * Returns the defaults: checkpoint every 100,000 entries, 256 MiB or 5 minutes; retain up to 10,000 entries or 64
+     * MiB; send up to two snapshots at a total of 64 MiB/s.
+     */
     public static CheckpointSettings defaults() {
         return new CheckpointSettings(100_000, 256, 300, 10_000, 64);
     }

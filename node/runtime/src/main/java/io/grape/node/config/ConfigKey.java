@@ -5,30 +5,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of a node's configuration: what the file, the environment, the page of keys and {@code --print-config} know of it.
+ * Describes a configuration key for the parser, the reference documentation and {@code --print-config}.
  *
- * @param section in the file
- * @param name    below the section
- * @param kind    what a value looks like, for people
- * @param meaning in a sentence, without the full stop
- * @param value   of a configuration; null where nothing is set
+ * @param section the top-level YAML section
+ * @param name the key's name within the section
+ * @param kind the human-readable type or unit
+ * @param meaning a description without a final full stop
+ * @param value extracts the key's value from a configuration, or null if it is unset
  */
 public record ConfigKey(
         String section, String name, String kind, String meaning, Function<NodeConfig, @Nullable Object> value) {
     private static final String ENVIRONMENT_PREFIX = "GRAPE_";
 
-    /** Returns the key as messages name it, for example {@code raft.heartbeat-ms}. */
+    /** Returns the dotted name, for example {@code raft.heartbeat-ms}. */
     public String fullName() {
         return section + "." + name;
     }
 
-    /** Returns the variable that overrides it, for example {@code GRAPE_RAFT_HEARTBEAT_MS}. */
+    /** Returns the environment variable that overrides this key, for example {@code GRAPE_RAFT_HEARTBEAT_MS}. */
     public String variable() {
         return variablePrefix(section) + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** Returns what the variables of all keys of a section begin with. */
+    /** Returns the common prefix of a section's environment variables. */
     static String variablePrefix(String section) {
-        return ENVIRONMENT_PREFIX + section.toUpperCase(Locale.ROOT) + "_";
+        return ENVIRONMENT_PREFIX + section.toUpperCase(Locale.ROOT).replace('-', '_') + "_";
     }
 }

@@ -15,186 +15,185 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every key there is. The reader takes no other; docs/configuration.md lists these, with the defaults that they have here.
+ * All configuration keys. The parser rejects any other key, and the table in docs/reference/configuration.md is
+ * generated from this list.
  */
 public final class ConfigKeys {
     private static final String MIB = "MiB";
-    private static final String COUNT = "whole number";
-    private static final String FILE = "path, from the file's directory";
+    private static final String COUNT = "integer";
+    private static final String FILE = "path, relative to the configuration file";
 
-    /** In the order of the page. */
+    /** All keys, in documentation order. */
     public static final List<ConfigKey> ALL = List.of(
             new ConfigKey(
-                    "node", "id", COUNT, "Number of this node, 0 to 32767, unique in the cluster", NodeConfig::nodeId),
+                    "node", "id", COUNT, "Unique id of this node within the cluster, from 0 to 32767", NodeConfig::nodeId),
             new ConfigKey(
                     "cluster",
                     "members",
                     "list of {id, endpoint}",
-                    "All voters, this node among them; each endpoint is host:port of its one UDP port",
+                    "The initial cluster members and this node; each endpoint is a UDP host:port",
                     ConfigKeys::members),
             new ConfigKey(
                     "cluster",
                     "shards",
                     "power of two",
-                    "Hash slots; fixed when the cluster is formed, and equal on all nodes",
+                    "Number of shards; fixed at bootstrap and must match on all nodes",
                     config -> config.groups().shards()),
             new ConfigKey(
                     "cluster",
                     "groups",
                     COUNT,
-                    "Groups that hold points; 0 is one for each node, also for those that join; else fixed when the cluster is formed",
+                    "Number of data groups, fixed at bootstrap; 0 creates one per node, " + "including nodes that join later",
                     config -> config.groups().groups()),
             new ConfigKey(
                     "cluster",
                     "replicas",
                     COUNT,
-                    "Nodes that hold each group, 1 to 9; 0 is every node, up to nine",
+                    "Replication factor, from 1 to 9; 0 replicates to every node, up to nine",
                     config -> config.groups().placement().replicas()),
             new ConfigKey(
                     "cluster",
                     "max-groups",
                     COUNT,
-                    "Most groups that a cluster with one for each node may come to have, 1 to 64; equal on all nodes",
+                    "Maximum number of data groups when cluster.groups is 0, from 1 to 64; " + "must match on all nodes",
                     config -> config.groups().placement().maxGroups()),
             new ConfigKey(
                     "cluster",
                     "replace-after-s",
                     "s",
-                    "A node that was not heard for so long is emptied, if the others have room; 0 is never",
+                    "Drain a node that is unreachable for this long, if other nodes can host its replicas; " + "0 disables automatic drains",
                     config -> config.groups().placement().replaceAfterSeconds()),
             new ConfigKey(
                     "cluster",
                     "zones",
                     "map of lists",
-                    "Nodes that may fail together, a rack or a data centre, by its name: replicas stand in different ones as far as there are",
+                    "Node ids by failure domain, such as a rack or data centre; " + "replicas are spread across zones where possible",
                     ConfigKeys::zones),
             new ConfigKey(
                     "cluster",
                     "weights",
                     "map of numbers",
-                    "Relative capacity of nodes by their ids; 1 is that of the others. With cluster.replicas a node holds as much more or less",
+                    "Relative capacity by node id, 1 by default; " + "if cluster.replicas is set, replicas are assigned in proportion",
                     ConfigKeys::weights),
             new ConfigKey(
                     "data",
                     "directory",
                     FILE,
-                    "Journal and vectors; belongs to this node alone",
+                    "Directory for the journal and collections; must not be shared with another node",
                     config -> config.dataDirectory().toString()),
             new ConfigKey(
                     "sync",
                     "policy",
                     "force, async or none",
-                    "When a write counts as durable: on a majority of disks, forced now and then, or in the page cache",
+                    "When the journal is synced: before a write is acknowledged (force), " + "periodically (async) or by the operating system (none)",
                     config -> config.syncPolicy().configName()),
             new ConfigKey(
                     "sync",
                     "interval-ms",
                     "ms",
-                    "Time between forces under async",
+                    "Interval between journal syncs under the async policy",
                     config -> config.timing().forceIntervalMs()),
             new ConfigKey(
                     "raft",
                     "heartbeat-ms",
                     "ms",
-                    "A leader speaks at least so often; for groups that rest, at least half as often",
+                    "Interval between leader heartbeats; up to twice as long for hibernating groups",
                     config -> config.timing().heartbeatMs()),
             new ConfigKey(
                     "raft",
                     "election-timeout-ms",
                     "ms",
-                    "A follower that hears nothing for so long, or up to twice as long, starts an election",
+                    "A follower starts an election after one to two times this long without leader contact",
                     config -> config.timing().electionTimeoutMs()),
             new ConfigKey(
                     "raft",
                     "election-priority",
                     COUNT,
-                    "0 to 100: below 100 this node waits longer before it stands for election; a hint",
+                    "Leadership preference, from 0 to 100; lower values delay this node's candidacy",
                     config -> config.timing().electionPriority()),
             new ConfigKey(
                     "raft",
                     "commit-delay-ms",
                     "ms",
-                    "A follower to which nothing else is sent for so long is told of a commit by itself; 0: at once, which costs"
-                            + " two messages more an entry and follower",
+                    "How long a commit notification may wait to be piggybacked on another message; " + "0 sends it immediately, costing two extra messages per entry and follower",
                     config -> config.timing().commitDelayMs()),
             new ConfigKey(
                     "raft",
                     "lease-percent",
                     "%",
-                    "0 to 90, of the election timeout: for so long a leader that a majority has answered reads without asking again;"
-                            + " 0: it asks for each read. Only voters count that have leases too, and no shorter election timeout",
+                    "Leader lease for reads, as 0 to 90 percent of the election timeout; 0 confirms " + "leadership for every read. Only voters with leases enabled and an equal or " + "longer election timeout count towards a lease",
                     config -> config.timing().leasePercent()),
             new ConfigKey(
                     "journal",
                     "segment-mib",
                     MIB,
-                    "Size of one journal file, written full of zeros first",
+                    "Size of each journal segment file, which is preallocated with zeros",
                     config -> config.journal().segmentMib()),
             new ConfigKey(
                     "journal",
                     "min-free-mib",
                     MIB,
-                    "What journal, points and graphs leave free on their disk",
+                    "Disk space that the journal, stores and indexes must leave free",
                     config -> config.journal().minFreeMib()),
             new ConfigKey(
                     "checkpoint",
                     "entries",
                     COUNT,
-                    "Entries applied since the last checkpoint from which another is taken",
+                    "Take a checkpoint after this many applied entries",
                     config -> config.journal().checkpoint().entries()),
             new ConfigKey(
                     "checkpoint",
                     "journal-mib",
                     MIB,
-                    "Journal written since the last checkpoint from which another is taken",
+                    "Take a checkpoint after the journal grows by this much",
                     config -> config.journal().checkpoint().journalMib()),
             new ConfigKey(
                     "checkpoint",
                     "interval-s",
                     "s",
-                    "Time since the last checkpoint after which another is taken, if more was applied than the passing of time",
+                    "Take a checkpoint after this long, unless only clock entries were applied",
                     config -> config.journal().checkpoint().intervalSeconds()),
             new ConfigKey(
                     "checkpoint",
                     "trailing-entries",
                     COUNT,
-                    "Entries that stay in the log for followers that are a little behind",
+                    "Log entries retained before a checkpoint for lagging followers",
                     config -> config.journal().checkpoint().trailingEntries()),
             new ConfigKey(
                     "checkpoint",
                     "trailing-mib",
                     MIB,
-                    "Journal from which on fewer of them stay: each start reads it, and followers that need more take the checkpoint",
+                    "Journal size above which fewer trailing entries are retained, to bound startup time; " + "followers that lag further receive a snapshot",
                     config -> config.journal().checkpoint().trailingMib()),
             new ConfigKey(
                     "checkpoint",
                     "send-mib-per-s",
                     "MiB/s",
-                    "Most that a node sends of snapshots, all groups together",
+                    "Maximum snapshot send rate of a node, across all groups",
                     config -> config.journal().checkpoint().sendMibPerSecond()),
             new ConfigKey(
                     "checkpoint",
                     "send-streams",
                     COUNT,
-                    "Followers that a node sends a snapshot to at a time, all groups together; others wait",
+                    "Maximum concurrent outgoing snapshots of a node, across all groups",
                     config -> config.journal().checkpoint().sendStreams()),
             new ConfigKey(
                     "aeron",
                     "external",
                     "true or false",
-                    "Use a media driver that runs already, in aeron.directory",
+                    "Use a media driver that is already running in aeron.directory",
                     config -> config.aeron().external()),
             new ConfigKey(
                     "aeron",
                     "directory",
                     "path",
-                    "Directory of the media driver; an embedded one chooses its own",
+                    "Media driver directory; if unset, an embedded driver chooses one",
                     config -> config.aeron().directory()),
             new ConfigKey(
                     "aeron",
                     "idle",
                     "backoff, yield, sleep or busy-spin",
-                    "How the node's threads and an embedded driver's wait for work",
+                    "Idle strategy of the node's threads and the embedded driver",
                     config -> config.aeron()
                             .idle()
                             .name()
@@ -204,181 +203,181 @@ public final class ConfigKeys {
                     "aeron",
                     "driver-threads",
                     "auto, poller, shared or dedicated",
-                    "Which threads do an embedded driver's work: the pipeline's, one of its own, or three; auto is poller below eight processors, else shared",
+                    "Run the embedded driver on the pipeline thread (poller), one thread (shared) or " + "three (dedicated); auto uses poller below eight processors, otherwise shared",
                     config -> config.aeron().threads()),
             new ConfigKey(
                     "threads",
                     "processors",
                     "map of numbers",
-                    "The one processor that the thread pipeline, force, apply or query runs on, as Linux numbers them; one that is not named runs on any",
+                    "Pins the pipeline, sync, apply or query thread to a Linux CPU number; " + "unlisted threads are not pinned",
                     config -> new TreeMap<>(config.aeron().processors())),
             new ConfigKey(
                     "limits",
                     "max-batch-points",
                     COUNT,
-                    "Points of one upsert, delete or get",
+                    "Maximum points per upsert, delete or get",
                     config -> config.limits().maxBatchPoints()),
             new ConfigKey(
                     "limits",
                     "max-k",
                     COUNT,
-                    "Neighbours of one search",
+                    "Maximum results per search",
                     config -> config.limits().maxK()),
             new ConfigKey(
                     "limits",
                     "max-dimension",
                     COUNT,
-                    "Dimension of a new collection, at most " + NodeLimits.MAX_DIMENSION,
+                    "Maximum dimension of a new collection, up to " + NodeLimits.MAX_DIMENSION,
                     config -> config.limits().maxDimension()),
             new ConfigKey(
                     "limits",
                     "max-collections",
                     COUNT,
-                    "Collections that live at once; the value of a group's leader counts, through its log",
+                    "Maximum number of collections; the leader's value is replicated to its group",
                     config -> config.limits().maxCollections()),
             new ConfigKey(
                     "limits",
                     "max-sessions",
                     COUNT,
-                    "Open sessions of clients",
+                    "Maximum number of open client sessions",
                     config -> config.limits().maxSessions()),
             new ConfigKey(
                     "limits",
                     "max-clients",
                     COUNT,
-                    "Clients whose writes are remembered for exactly-once; the value of a group's leader counts, through its log",
+                    "Maximum clients tracked for write deduplication; " + "the leader's value is replicated to its group",
                     config -> config.limits().maxClients()),
             new ConfigKey(
                     "limits",
                     "in-flight-mib",
                     MIB,
-                    "Writes that may be in the log and not yet committed; above it is back-pressure",
+                    "Maximum size of uncommitted writes; further writes are back-pressured",
                     config -> config.limits().inFlightBytes() >> 20),
             new ConfigKey(
                     "limits",
                     "budget-mib",
                     MIB,
-                    "Off-heap bytes of one collection; a write that might not fit is refused with MEMORY_LIMIT",
+                    "Off-heap budget per collection; writes that might exceed it fail with MEMORY_LIMIT",
                     config -> config.limits().budgetBytes() >> 20),
             new ConfigKey(
                     "limits",
                     "node-budget-mib",
                     MIB,
-                    "Off-heap bytes of all collections of the node; refused with MEMORY_LIMIT before it is reached",
+                    "Off-heap budget for all collections on the node; " + "writes that might exceed it fail with MEMORY_LIMIT",
                     config -> config.limits().nodeBudgetBytes() >> 20),
             new ConfigKey(
                     "clients",
                     "expiry-ms",
                     "ms",
-                    "A client that wrote nothing for so long is forgotten; the leader's value counts",
+                    "Discard a client's deduplication state after this long without a write; " + "the leader's value applies",
                     config -> config.timing().clientExpiryMs()),
             new ConfigKey(
                     "index",
                     "enabled",
                     "true or false",
-                    "Link collections into graphs; without them every search is exact",
+                    "Build graph indexes; if false, every search is exact",
                     config -> config.index().enabled()),
             new ConfigKey(
                     "index",
                     "min-rows",
                     COUNT,
-                    "Points of a collection from which it has a graph",
+                    "Minimum number of points before a collection is indexed",
                     config -> config.index().minRows()),
             new ConfigKey(
                     "index",
-                    "max-tail-mib",
+                    "max-unindexed-mib",
                     MIB,
-                    "Points that are not linked yet; above it writes wait",
+                    "Maximum size of unindexed vectors; further writes are back-pressured",
                     config -> config.index().maxTailMib()),
             new ConfigKey(
                     "index",
                     "builders",
                     COUNT,
-                    "Threads that link points into graphs; with more than one, replicas differ in approximate answers",
+                    "Number of indexing threads; with more than one, " + "approximate results may differ between replicas",
                     config -> config.index().builders()),
             new ConfigKey(
                     "index",
-                    "deferred-tail-mib",
+                    "bulk-unindexed-mib",
                     MIB,
-                    "Of a collection in a group, what bulk writes let wait to be linked while nobody searches; 0 links at once",
+                    "Indexing backlog, per collection and group, that a bulk load may defer " + "while there are no searches; 0 indexes immediately",
                     config -> config.index().tails().deferredMib()),
             new ConfigKey(
                     "index",
-                    "searched-tail-kib",
+                    "search-unindexed-kib",
                     "KiB",
-                    "The same while there are searches; from twice as much on, bulk writes are let in more slowly than points are linked",
+                    "Indexing backlog, per collection and group, allowed while searches are running; " + "at twice this size, bulk writes are throttled to below the indexing rate",
                     config -> config.index().tails().searchedKib()),
             new ConfigKey(
-                    "rebalance",
-                    "automatic",
+                    
+                    "rebalance", "automatic",
                     "true or false",
-                    "The leader of group 0 moves shards by itself where groups or loads differ by more than a tenth",
+                    "Rebalance automatically when the groups' shard counts or loads deviate by over 10%",
                     config -> config.operation().balance().automatic()),
             new ConfigKey(
-                    "rebalance",
-                    "mib-per-s",
+                    
+                    "rebalance", "mib-per-s",
                     "MiB/s",
-                    "Most that a node sends, and takes, of shards that are handed over; less while clients wait longer than usual",
+                    "Maximum shard migration rate of a node in each direction; " + "reduced while client latency is elevated",
                     config -> config.operation().balance().mibPerSecond()),
             new ConfigKey(
-                    "rebalance",
-                    "digest-s",
+                    
+                    "consistency-check", "interval-s",
                     "s",
-                    "Time between two comparisons of the rows of each group's replicas; 0 for none",
+                    "Interval between consistency checks of each group's replicas; 0 disables them",
                     config -> config.operation().balance().digestSeconds()),
             new ConfigKey(
                     "http",
                     "enabled",
                     "true or false",
-                    "Serve metrics, probes and pages",
+                    "Serve metrics, health probes and status pages",
                     config -> config.operation().http().enabled()),
             new ConfigKey(
                     "http",
                     "host",
                     "address",
-                    "Where the HTTP server listens",
+                    "Bind address of the HTTP server",
                     config -> config.operation().http().host()),
             new ConfigKey(
                     "http",
                     "port",
                     "TCP port",
-                    "Port of the HTTP server; -1 is the number of the node's UDP port, 0 any free one",
+                    "HTTP server port; -1 uses the node's UDP port number, and 0 picks a free port",
                     config -> config.operation().http().port()),
             new ConfigKey(
                     "http",
                     "tls-keystore",
                     FILE,
-                    "PKCS #12 file with the certificate and its key; plain HTTP without it",
+                    "PKCS #12 keystore with the TLS certificate and key; if unset, TLS is disabled",
                     config -> text(config.operation().http().keyStore())),
             new ConfigKey(
                     "http",
                     "tls-password-file",
                     FILE,
-                    "Holds the password of that file in its first line",
+                    "File whose first line is the keystore password",
                     config -> text(config.operation().http().passwordFile())),
             new ConfigKey(
-                    "security",
-                    "keys-file",
+                    
+                    "security", "keys-file",
                     FILE,
-                    "API keys of clients, hashed, as grape keys writes them; without it every client may do everything",
+                    "File of hashed API keys, managed with grape keys; if unset, all clients have full access",
                     config -> text(config.operation().security().keysFile())),
             new ConfigKey(
-                    "security",
-                    "failures-per-s",
+                    
+                    "security", "failures-per-s",
                     COUNT,
-                    "Connects without good credentials that are answered in a second; others hear nothing",
+                    "Maximum authentication failures per second that receive a response; the rest are dropped",
                     config -> config.operation().security().failuresPerSecond()),
             new ConfigKey(
-                    "security",
-                    "cluster-secret-file",
+                    
+                    "security", "cluster-secret-file",
                     FILE,
-                    "What all nodes know, in its first line, 32 characters or more; without it nodes believe whoever sends to them",
+                    "File whose first line is the shared cluster secret, at least 32 characters; " + "if unset, peers are not authenticated",
                     config -> text(config.operation().security().clusterSecretFile())),
             new ConfigKey(
-                    "security",
-                    "pages-need-key",
+                    
+                    "http", "require-auth",
                     "true or false",
-                    "Show HTTP pages other than the probes only to who brings a key of keys-file: Authorization: Bearer KEY",
+                    "Require an API key from security.keys-file (Authorization: Bearer KEY) " + "for all HTTP endpoints except health probes",
                     config -> config.operation().security().pagesNeedKey()));
 
     private ConfigKeys() {}
@@ -388,7 +387,7 @@ public final class ConfigKeys {
         return ALL.stream().map(ConfigKey::section).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Returns the names below a section; none for one that there is not. */
+    /** Returns the key names in a section, or an empty set for an unknown section. */
     static Set<String> names(String section) {
         return ALL.stream()
                 .filter(key -> key.section().equals(section))

@@ -6,7 +6,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/** Writes a configuration as a file that reads back as the same, each key with its meaning. */
+/** Formats a configuration as YAML that can be parsed again, with each key's description as a comment. */
 public final class ConfigPrinter {
     private static final Dump DUMP = new Dump(DumpSettings.builder()
             .setDefaultFlowStyle(FlowStyle.FLOW)
@@ -15,7 +15,7 @@ public final class ConfigPrinter {
 
     private ConfigPrinter() {}
 
-    /** Returns all keys with their values; a key without a value is a comment. */
+    /** Returns all keys and their values. Unset keys are commented out. */
     public static String print(NodeConfig config) {
         StringBuilder out = new StringBuilder();
         for (String section : ConfigKeys.sections()) {

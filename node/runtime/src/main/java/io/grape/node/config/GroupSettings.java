@@ -4,18 +4,18 @@ import io.grape.codecs.GrapeException;
 import io.grape.shards.ShardTable;
 
 /**
- * How a cluster's points are divided, and where they stand; shards and groups are fixed when it is formed, and equal on all of its
+ * Sharding and replica placement settings. The shard and group settings are fixed at bootstrap and must match on all
  * nodes.
  *
  * @param shards number of shards, a power of two
  * @param groups number of data groups, or {@link #ONE_A_MEMBER}
- * @param placement where their replicas stand
+ * @param placement replica placement settings
  */
 public record GroupSettings(int shards, int groups, PlacementSettings placement) {
-    /** As many groups as the cluster has members when it is formed, and one more for each node that joins. */
+    /** Creates one data group per initial member, and another for each node that joins. */
     public static final int ONE_A_MEMBER = 0;
 
-    /** Checks the values. */
+    /** Validates the settings. */
     public GroupSettings {
         try {
             ShardTable.requireShardCount(shards);
@@ -24,21 +24,21 @@ public record GroupSettings(int shards, int groups, PlacementSettings placement)
         }
         if (groups < 0 || groups > shards) {
             throw NodeConfig.invalid(
-                    "cluster.groups: " + groups + " is not within 1 to the number of shards, " + shards);
+                    "cluster.groups: " + groups + " must be between 0 and the shard count, " + shards);
         }
     }
 
-    /** As given, with replicas wherever it is usual. */
+    /** Uses the default placement settings. */
     public GroupSettings(int shards, int groups) {
         this(shards, groups, PlacementSettings.defaults());
     }
 
-    /** Returns whether nodes that join get groups of their own. */
+    /** Returns whether a data group is created for each joining node. */
     public boolean grows() {
         return groups == ONE_A_MEMBER;
     }
 
-    /** Returns 1024 shards and a group for each member. */
+    /** Returns the defaults: 1024 shards and one group per node. */
     public static GroupSettings defaults() {
         return new GroupSettings(ShardTable.DEFAULT_SHARD_COUNT, ONE_A_MEMBER);
     }

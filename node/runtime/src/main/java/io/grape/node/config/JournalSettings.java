@@ -1,26 +1,26 @@
 package io.grape.node.config;
 
 /**
- * Sizes of the journal.
+ * Journal size and checkpoint settings.
  *
- * @param segmentMib   MiB of one segment file; each is written full of zeros before it is used
- * @param minFreeMib   MiB of the disk that the journal leaves free, and so do points and graphs
- * @param checkpoint   when the state is saved, so that the journal may forget
+ * @param segmentMib size of each segment file, which is preallocated with zeros
+ * @param minFreeMib disk space that the journal, stores and indexes must leave free
+ * @param checkpoint when to take checkpoints, which allow the journal to be truncated
  */
 public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {
-    /** Checks the values. */
+    /** Validates the settings. */
     public JournalSettings {
         if (segmentMib < 4 || segmentMib > 1024 || minFreeMib < 0) {
-            throw NodeConfig.invalid("journal.segment-mib must be 4 to 1024, journal.min-free-mib at least 0");
+            throw NodeConfig.invalid("journal.segment-mib must be between 4 and 1024 and journal.min-free-mib at least 0, " + "but they are " + segmentMib + " and " + minFreeMib);
         }
     }
 
-    /** With the usual checkpoints. */
+    /** Uses the default checkpoint settings. */
     public JournalSettings(int segmentMib, int minFreeMib) {
         this(segmentMib, minFreeMib, CheckpointSettings.defaults());
     }
 
-    /** Returns 64 MiB segments that leave 256 MiB free. */
+    /** Returns the defaults: 64 MiB segments and 256 MiB of reserved free space. */
     public static JournalSettings defaults() {
         return new JournalSettings(64, 256);
     }

@@ -3,11 +3,11 @@ package io.grape.node.config;
 import java.util.Comparator;
 import java.util.Set;
 
-/** Finds the name that somebody may have meant. */
+/** Suggests a correction for a misspelled name. */
 final class NearestName {
     private NearestName() {}
 
-    /** Returns the known name with the fewest single-character changes from the one given. */
+    /** Returns the candidate with the smallest edit distance to the input. */
     static String of(String given, Set<String> known) {
         return known.stream()
                 .min(Comparator.comparingInt((String name) -> distance(given, name))
@@ -15,7 +15,7 @@ final class NearestName {
                 .orElse("");
     }
 
-    /** Levenshtein's distance, row by row. */
+    /** Computes the Levenshtein distance using a single row of the matrix. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j < row.length; j++) {

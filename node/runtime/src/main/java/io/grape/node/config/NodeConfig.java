@@ -16,19 +16,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Everything a node must be told. {@link NodeConfigFile} reads it from YAML; {@link #single} needs nothing.
+ * The complete configuration of a node. Load it from YAML with {@link NodeConfigFile}, or use {@link #single} for
+ * single-node defaults.
  *
- * @param nodeId        this node; one of the members
- * @param members       all voters of the cluster, this node among them
- * @param dataDirectory where its journal and vectors lie; belongs to this node alone
- * @param syncPolicy    when a write counts as durable
- * @param timing        intervals and timeouts
- * @param journal       sizes of the journal
- * @param aeron         media driver
- * @param limits        what is accepted
- * @param groups        how points are divided, and where they stand
- * @param index         graphs of the collections
- * @param operation     what operators see, and who may talk to the node
+ * @param nodeId this node's id, which must appear in {@code members}
+ * @param members the initial cluster members and this node
+ * @param dataDirectory directory for the journal and collections, exclusive to this node
+ * @param syncPolicy when a write counts as durable
+ * @param timing intervals and timeouts
+ * @param journal journal and checkpoint settings
+ * @param aeron media driver and thread settings
+ * @param limits request and resource limits
+ * @param groups sharding and replica placement settings
+ * @param index vector index settings
+ * @param operation HTTP, security and rebalancing settings
  */
 public record NodeConfig(
         int nodeId,
@@ -42,7 +43,7 @@ public record NodeConfig(
         GroupSettings groups,
         IndexSettings index,
         OperationSettings operation) {
-    /** Port of a node that is told nothing else. */
+    /** The default UDP port. */
     public static final int DEFAULT_PORT = 9410;
 
     /** With fewer groups, all heartbeats fit in one frame and hibernation saves nothing. */
@@ -51,7 +52,7 @@ public record NodeConfig(
     /** Election timeouts without activity after which a group hibernates. */
     private static final int HIBERNATE_AFTER_TIMEOUTS = 2;
 
-    /** Checks the values and copies the list. */
+    /** Validates the configuration and copies the member list. */
     public NodeConfig {
         members = List.copyOf(members);
         Set<Integer> ids = members.stream().map(MemberConfig::nodeId).collect(Collectors.toSet());
@@ -71,14 +72,14 @@ public record NodeConfig(
             checkEndpoint(endpoint);
         }
         if (members.stream().allMatch(MemberConfig::joining)) {
-            throw invalid("cluster.members: a node that joins needs the members that the cluster was formed with");
+            throw invalid("cluster.members: must include the initial cluster members, but every entry has joining: true");
         }
         if (members.size() > 9) {
-            throw invalid("cluster.members: at most 9 voters");
+            throw invalid("cluster.members: at most 9 voters are supported, but " + members.size() + " are listed");
         }
     }
 
-    /** Returns the members that the cluster was formed with, in ascending order of their ids. */
+    /** Returns the ids of the initial cluster members in ascending order. */
     public List<Integer> founders() {
         return members.stream()
                 .filter(member -> !member.joining())
@@ -97,7 +98,7 @@ public record NodeConfig(
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, text);
     }
 
-    /** Returns a cluster of one on loopback, forcing every batch to disk. */
+    /** Returns the configuration of a single-node cluster on loopback that syncs every batch. */
     public static NodeConfig single(Path dataDirectory, int port) {
         return new NodeConfig(
                 0,
@@ -113,26 +114,29 @@ public record NodeConfig(
                 OperationSettings.embedded());
     }
 
-    /** Returns the same with other settings for operators. */
+    /** Returns a copy with the given operational settings. */
     public NodeConfig with(OperationSettings other) {
         return new NodeConfig(
                 nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, index, other);
     }
 
-    /** Returns the same with other graphs. */
+    /** Returns a copy with the given index settings. */
     public NodeConfig withIndex(IndexSettings other) {
         return new NodeConfig(
                 nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, other, operation);
     }
 
-    /** Returns the number of data groups. */
+    /** Returns the number of data groups at bootstrap. */
     public int groupCount() {
         return groups.groups() == GroupSettings.ONE_A_MEMBER
                 ? Math.min(founders().size(), groups.shards())
                 : groups.groups();
     }
 
-    /** Returns the number of data groups for which there is room on this node: those of the beginning, and those that may be made. */
+    /**
+     * Returns the number of data group slots on this node, covering the initial groups and any that may be created
+     * later.
+     */
     public int groupCapacity() {
         int most = Math.min(groups.placement().maxGroups(), groups.shards());
         return groups.grows() ? Math.max(groupCount(), most) : groupCount();
@@ -145,7 +149,7 @@ public record NodeConfig(
                 return member.endpoint();
             }
         }
-        throw new IllegalStateException("checked in the constructor");
+        throw new IllegalStateException("node " + nodeId + " is missing from the member list");
     }
 
     /** Returns the UDP port of this node's endpoint. */
@@ -154,7 +158,7 @@ public record NodeConfig(
         return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
     }
 
-    /** Returns the node ids of all members, this node's among them, in ascending order. */
+    /** Returns the ids of all configured members, including this node, in ascending order. */
     public int[] memberIds() {
         return members.stream().mapToInt(MemberConfig::nodeId).sorted().toArray();
     }

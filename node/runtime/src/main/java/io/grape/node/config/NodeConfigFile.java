@@ -26,18 +26,18 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Reads a {@link NodeConfig} from YAML. A key that it does not know is refused, because a misspelt key would otherwise be
- * a default that nobody asked for.
+ * Parses a {@link NodeConfig} from YAML. Unknown keys are rejected, so that a typo cannot silently leave a default in
+ * effect.
  *
  * <pre>
  * node:    {id: 0}
  * cluster: {members: [{id: 0, endpoint: "localhost:9410"}, {id: 1, endpoint: "localhost:9411"}]}
- *           # and, fixed for ever: shards: 1024, groups: 2
+ *           # optional, and fixed at bootstrap: shards: 1024, groups: 2
  * data:    {directory: ./data-0}
  * sync:    {policy: force}
  * </pre>
  *
- * <p>{@link ConfigKeys} lists the keys, and so does docs/configuration.md.
+ * <p>The keys are listed in {@link ConfigKeys} and docs/reference/configuration.md.
  */
 public final class NodeConfigFile {
     private final Map<String, Map<String, @Nullable Object>> root;
@@ -49,32 +49,33 @@ public final class NodeConfigFile {
     }
 
     /**
-     * Reads a file. A relative data directory is taken from the file's own directory.
+     * Loads a configuration file. A relative data directory is resolved against the file's directory.
      *
-     * @throws GrapeException INVALID_CONFIGURATION, naming the key
+     * @throws GrapeException with INVALID_CONFIGURATION and the name of the offending key
      */
     public static NodeConfig load(Path file) {
         return load(file, Map.of());
     }
 
     /**
-     * As {@link #load(Path)}, and then what the environment says in place of the file.
+     * Like {@link #load(Path)}, with environment overrides.
      *
-     * @param environment {@code GRAPE_RAFT_HEARTBEAT_MS} overrides {@code raft.heartbeat-ms}, and so on; a value is YAML
+     * @param environment variables with YAML values; for example, {@code GRAPE_RAFT_HEARTBEAT_MS} overrides
+     *     {@code raft.heartbeat-ms}
      */
     public static NodeConfig load(Path file, Map<String, String> environment) {
         try {
             return parse(Files.readString(file), file.toAbsolutePath().resolveSibling(""), environment);
         } catch (IOException ex) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "cannot read the configuration " + file + ": " + ex, ex);
+                    ErrorCode.INVALID_CONFIGURATION, "cannot read configuration file " + file + ": " + ex, ex);
         }
     }
 
     /**
-     * Returns a node that is a cluster of its own on loopback, and then what the environment says in its place.
+     * Returns the configuration of a single-node cluster on loopback, with environment overrides.
      *
-     * @param port UDP port
+     * @param port the UDP port
      */
     public static NodeConfig single(Path dataDirectory, int port, Map<String, String> environment) {
         Map<String, Map<String, @Nullable Object>> sections = new HashMap<>();
@@ -85,28 +86,28 @@ public final class NodeConfigFile {
         return new NodeConfigFile(sections, Path.of("")).build();
     }
 
-    /** Reads a text. */
+    /** Parses a YAML configuration. */
     public static NodeConfig parse(String yaml, Path base) {
         return parse(yaml, base, Map.of());
     }
 
     /**
-     * Reads a text, and then what the environment says in its place.
+     * Parses a YAML configuration and applies environment overrides.
      *
-     * @param base        of relative paths
-     * @param environment variables; those whose names begin with GRAPE_ and a section are keys
+     * @param base directory against which relative paths are resolved
+     * @param environment variables; those that start with {@code GRAPE_} and a section name must match a key
      */
     public static NodeConfig parse(String yaml, Path base, Map<String, String> environment) {
         Object tree = yaml(yaml, "the configuration");
         if (!(tree instanceof Map<?, ?> map)) {
-            throw NodeConfig.invalid("the configuration is not a map of " + ConfigKeys.sections());
+            throw NodeConfig.invalid("the configuration must be a map with sections from " + ConfigKeys.sections());
         }
         checkNames("", map, ConfigKeys.sections());
         Map<String, Map<String, @Nullable Object>> sections = new HashMap<>();
         for (Map.Entry<?, ?> section : map.entrySet()) {
             String name = String.valueOf(section.getKey());
             if (!(section.getValue() instanceof Map<?, ?> values)) {
-                throw NodeConfig.invalid(name + ": is not a map");
+                throw NodeConfig.invalid(name + ": must be a map");
             }
             checkNames(name + ".", values, ConfigKeys.names(name));
             Map<String, @Nullable Object> copied = new HashMap<>();
@@ -130,8 +131,7 @@ public final class NodeConfigFile {
         for (Object key : map.keySet()) {
             String name = String.valueOf(key);
             if (!known.contains(name)) {
-                throw NodeConfig.invalid(prefix + name + ": unknown key; did you mean " + prefix
-                        + NearestName.of(name, known) + "? There are " + known);
+                throw NodeConfig.invalid(prefix + name + ": unknown key; did you mean " + prefix + NearestName.of(name, known) + "? Valid keys: " + known);
             }
         }
     }
@@ -194,11 +194,11 @@ public final class NodeConfigFile {
     private Map<String, Integer> processors() {
         Map<String, Integer> processors = new HashMap<>();
         if (!(orElse(value("threads", "processors"), Map.of()) instanceof Map<?, ?> listed)) {
-            throw NodeConfig.invalid("threads.processors: is not a map of threads to numbers");
+            throw NodeConfig.invalid("threads.processors: must be a map of thread names to CPU numbers");
         }
         for (Map.Entry<?, ?> bound : listed.entrySet()) {
             if (!(bound.getValue() instanceof Integer processor)) {
-                throw NodeConfig.invalid("threads.processors: " + bound.getValue() + " is no number of a processor");
+                throw NodeConfig.invalid("threads.processors: " + bound.getValue() + " is not a valid CPU number");
             }
             processors.put(String.valueOf(bound.getKey()), processor);
         }
@@ -216,15 +216,15 @@ public final class NodeConfigFile {
     private Map<Integer, String> zones() {
         Map<Integer, String> zones = new HashMap<>();
         if (!(orElse(value("cluster", "zones"), Map.of()) instanceof Map<?, ?> listed)) {
-            throw NodeConfig.invalid("cluster.zones: is not a map of zones to lists of nodes");
+            throw NodeConfig.invalid("cluster.zones: must be a map of zone names to lists of node ids");
         }
         for (Map.Entry<?, ?> zone : listed.entrySet()) {
             if (!(zone.getValue() instanceof List<?> nodes)) {
-                throw NodeConfig.invalid("cluster.zones: " + zone.getKey() + " is not followed by a list of nodes");
+                throw NodeConfig.invalid("cluster.zones: " + zone.getKey() + " must be a list of node ids");
             }
             for (Object node : nodes) {
                 if (!(node instanceof Integer id) || zones.put(id, String.valueOf(zone.getKey())) != null) {
-                    throw NodeConfig.invalid("cluster.zones: " + node + " is no number of a node, or is named twice");
+                    throw NodeConfig.invalid("cluster.zones: " + node + " is not a node id, or is listed twice");
                 }
             }
         }
@@ -234,22 +234,21 @@ public final class NodeConfigFile {
     private Map<Integer, Double> weights() {
         Map<Integer, Double> weights = new HashMap<>();
         if (!(orElse(value("cluster", "weights"), Map.of()) instanceof Map<?, ?> listed)) {
-            throw NodeConfig.invalid("cluster.weights: is not a map of nodes to numbers");
+            throw NodeConfig.invalid("cluster.weights: must be a map of node ids to weights");
         }
         for (Map.Entry<?, ?> weight : listed.entrySet()) {
             if (!(weight.getKey() instanceof Integer id)
                     || !(weight.getValue() instanceof Number number)
                     || !(number.doubleValue() > 0)
                     || number.doubleValue() > ConsistentHashRing.MAX_WEIGHT) {
-                throw NodeConfig.invalid("cluster.weights: " + weight
-                        + " is not a node's number and a weight above 0 and at most 100, 1 being that of the others");
+                throw NodeConfig.invalid("cluster.weights: " + weight + " must map a node id to a weight above 0 and at most 100 (the default is 1)");
             }
             weights.put(id, number.doubleValue());
         }
         return weights;
     }
 
-    /** A node that is like the others is not among them, whether it was named or not. */
+    /** Merges zones and weights, omitting nodes that have the default for both. */
     private static Map<Integer, NodeSpec> special(Map<Integer, String> zones, Map<Integer, Double> weights) {
         Map<Integer, NodeSpec> special = new HashMap<>();
         zones.forEach((id, zone) -> special.put(id, new NodeSpec(id, weights.getOrDefault(id, 1.0), zone)));
@@ -262,11 +261,11 @@ public final class NodeConfigFile {
         return new IndexSettings(
                 flag("index", "enabled", defaults.enabled()),
                 integer("index", "min-rows", defaults.minRows()),
-                integer("index", "max-tail-mib", defaults.maxTailMib()),
+                integer("index", "max-unindexed-mib", defaults.maxTailMib()),
                 integer("index", "builders", defaults.builders()),
                 new IndexSettings.Tails(
-                        integer("index", "deferred-tail-mib", defaults.tails().deferredMib()),
-                        integer("index", "searched-tail-kib", defaults.tails().searchedKib())));
+                        integer("index", "bulk-unindexed-mib", defaults.tails().deferredMib()),
+                        integer("index", "search-unindexed-kib", defaults.tails().searchedKib())));
     }
 
     private HttpSettings http() {
@@ -284,7 +283,7 @@ public final class NodeConfigFile {
         return new BalanceSettings(
                 flag("rebalance", "automatic", defaults.automatic()),
                 integer("rebalance", "mib-per-s", defaults.mibPerSecond()),
-                integer("rebalance", "digest-s", defaults.digestSeconds()));
+                integer("consistency-check", "interval-s", defaults.digestSeconds()));
     }
 
     private SecuritySettings security() {
@@ -292,7 +291,7 @@ public final class NodeConfigFile {
                 file("security", "keys-file"),
                 integer("security", "failures-per-s", SecuritySettings.none().failuresPerSecond()),
                 file("security", "cluster-secret-file"),
-                flag("security", "pages-need-key", SecuritySettings.none().pagesNeedKey()));
+                flag("http", "require-auth", SecuritySettings.none().pagesNeedKey()));
     }
 
     private boolean flag(String section, String key, boolean defaultValue) {
@@ -358,7 +357,7 @@ public final class NodeConfigFile {
             return List.of(new MemberConfig(nodeId, "localhost:" + NodeConfig.DEFAULT_PORT));
         }
         if (!(listed instanceof List<?> list)) {
-            throw NodeConfig.invalid("cluster.members: is not a list of {id, endpoint}");
+            throw NodeConfig.invalid("cluster.members: must be a list of {id, endpoint}");
         }
         List<MemberConfig> members = new ArrayList<>();
         for (Object item : list) {
@@ -367,8 +366,7 @@ public final class NodeConfigFile {
                     || !(map.get("endpoint") instanceof String endpoint)
                     || map.size() != (map.containsKey("joining") ? 3 : 2)) {
                 throw NodeConfig.invalid(
-                        "cluster.members: each member is {id: NUMBER, endpoint: \"host:port\"}, and has "
-                                + "joining: true if it was added later");
+                        "cluster.members: each member must be {id: NUMBER, endpoint: \"host:port\"}, with " + "joining: true if it was added after bootstrap");
             }
             members.add(new MemberConfig(id, endpoint, Boolean.TRUE.equals(map.get("joining"))));
         }
@@ -383,7 +381,7 @@ public final class NodeConfigFile {
         if (value instanceof Integer number) {
             return number;
         }
-        throw NodeConfig.invalid(section + "." + key + ": '" + value + "' is not a whole number");
+        throw NodeConfig.invalid(section + "." + key + ": '" + value + "' is not an integer");
     }
 
     private @Nullable Object value(String section, String key) {

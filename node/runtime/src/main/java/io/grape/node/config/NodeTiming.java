@@ -3,18 +3,18 @@ package io.grape.node.config;
 import io.grape.raft.core.RaftTiming;
 
 /**
- * Intervals and timeouts of consensus, and for how long clients are remembered.
+ * Intervals and timeouts for Raft, journal syncs and client expiry.
  *
- * @param heartbeatMs       a leader speaks at least so often
- * @param electionTimeoutMs a follower that hears nothing for this long, or up to twice as long, starts an election
- * @param forceIntervalMs   for the policy {@code async}: time between two forces
- * @param clientExpiryMs    a client that wrote nothing for so long is forgotten, by the time that the log carries; the leader's
- *                          value counts
- * @param electionPriority  0 to 100: below 100 the node waits longer before it stands for election; a hint, for a machine that should
- *                          rather not lead
- * @param commitDelayMs     a follower to which nothing else is sent for so long is told of a commit by itself; 0 for at once
- * @param leasePercent      0 to 90, a share of the election timeout: so long after a majority was asked a leader answers
- *                          linearizable reads without asking again; 0 for always asking
+ * @param heartbeatMs interval between leader heartbeats
+ * @param electionTimeoutMs a follower starts an election after one to two times this long without leader contact
+ * @param forceIntervalMs interval between journal syncs under the {@code async} policy
+ * @param clientExpiryMs replicated log time without a write after which a client's deduplication state is discarded;
+ *     the leader's value applies
+ * @param electionPriority leadership preference, from 0 to 100; lower values delay this node's candidacy
+ * @param commitDelayMs how long a commit notification may wait to be piggybacked on another message; 0 sends it
+ *     immediately
+ * @param leasePercent leader lease for linearizable reads, as 0 to 90 percent of the election timeout; 0 confirms
+ *     leadership for every read
  */
 public record NodeTiming(
         int heartbeatMs,
@@ -28,33 +28,30 @@ public record NodeTiming(
     private static final int DEFAULT_COMMIT_DELAY_MS = 2;
     private static final int MIN_CLIENT_EXPIRY_MS = 10_000;
 
-    /** Checks the values. */
+    /** Validates the settings. */
     public NodeTiming {
         if (heartbeatMs < 1 || forceIntervalMs < 1) {
             throw NodeConfig.invalid("raft.heartbeat-ms and sync.interval-ms must be at least 1");
         }
         if (clientExpiryMs < MIN_CLIENT_EXPIRY_MS) {
-            throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS
-                    + ": a client that is forgotten while it repeats a write cannot be told what became of it");
+            throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS + " so that deduplication state outlasts retries, but is " + clientExpiryMs);
         }
         if (electionPriority < 0 || electionPriority > RaftTiming.HIGHEST_PRIORITY) {
-            throw NodeConfig.invalid("raft.election-priority must be 0 to " + RaftTiming.HIGHEST_PRIORITY);
+            throw NodeConfig.invalid("raft.election-priority must be between 0 and " + RaftTiming.HIGHEST_PRIORITY + ", but is " + electionPriority);
         }
         if (commitDelayMs < 0 || commitDelayMs > heartbeatMs) {
             throw NodeConfig.invalid(
-                    "raft.commit-delay-ms must be 0 to raft.heartbeat-ms, as a heartbeat tells of commits too");
+                    "raft.commit-delay-ms must be between 0 and raft.heartbeat-ms (" + heartbeatMs + "), but is " + commitDelayMs);
         }
         if (leasePercent < 0 || leasePercent > RaftTiming.LONGEST_LEASE_PERCENT) {
-            throw NodeConfig.invalid("raft.lease-percent must be 0 to " + RaftTiming.LONGEST_LEASE_PERCENT
-                    + ": what is missing to 100 is how much faster one node's clock may go than another's");
+            throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.LONGEST_LEASE_PERCENT + " to leave a margin for clock drift, but is " + leasePercent);
         }
         if (electionTimeoutMs < 4 * heartbeatMs) {
-            throw NodeConfig.invalid("raft.election-timeout-ms must be at least four times raft.heartbeat-ms: a lost "
-                    + "heartbeat or two must not cost an election");
+            throw NodeConfig.invalid("raft.election-timeout-ms must be at least four times raft.heartbeat-ms (" + heartbeatMs + ") to tolerate lost heartbeats, but is " + electionTimeoutMs);
         }
     }
 
-    /** As given, as willing to lead as any, with the commit delay by default and without leases. */
+    /** Uses the highest election priority, the default commit delay and no leases. */
     public NodeTiming(int heartbeatMs, int electionTimeoutMs, int forceIntervalMs, int clientExpiryMs) {
         this(
                 heartbeatMs,
@@ -66,12 +63,12 @@ public record NodeTiming(
                 0);
     }
 
-    /** As given, with clients remembered for an hour. */
+    /** Uses a client expiry of one hour and the defaults for the remaining settings. */
     public NodeTiming(int heartbeatMs, int electionTimeoutMs, int forceIntervalMs) {
         this(heartbeatMs, electionTimeoutMs, forceIntervalMs, DEFAULT_CLIENT_EXPIRY_MS);
     }
 
-    /** Returns values for a small, shared machine: an Aeron stream may need 200 ms to repair a lost last message. */
+    /** Returns defaults suited to a small, shared machine, where Aeron may need 200 ms to recover from tail loss. */
     public static NodeTiming defaults() {
         return new NodeTiming(50, 400, 10);
     }

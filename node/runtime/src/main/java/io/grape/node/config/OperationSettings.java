@@ -4,24 +4,24 @@ import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.server.http.HttpSettings;
 
 /**
- * What operators see of a node, and who may talk to it.
+ * A node's operational settings.
  *
- * @param http     metrics, probes and pages
- * @param security authentication
- * @param balance  how shards move between groups, and how replicas are compared
+ * @param http the endpoint for metrics, health probes and status pages
+ * @param security client and peer authentication
+ * @param balance rebalancing and consistency checks
  */
 public record OperationSettings(HttpSettings http, SecuritySettings security, BalanceSettings balance) {
-    /** With the usual balance. */
+    /** Uses the default rebalancing settings. */
     public OperationSettings(HttpSettings http, SecuritySettings security) {
         this(http, security, BalanceSettings.defaults());
     }
 
-    /** Without authentication. */
+    /** Uses the default rebalancing settings and no authentication. */
     public OperationSettings(HttpSettings http) {
         this(http, SecuritySettings.none());
     }
 
-    /** Returns what a node is given that another program embeds: no server. */
+    /** Returns the defaults for an embedded node, which has no HTTP server. */
     public static OperationSettings embedded() {
         return new OperationSettings(HttpSettings.none());
     }

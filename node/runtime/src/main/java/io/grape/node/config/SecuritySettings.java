@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may talk to a node.
+ * Client and peer authentication settings.
  *
- * @param keysFile          API keys of clients, hashed; null lets every client do everything
- * @param failuresPerSecond connects without good credentials that are answered in a second
- * @param clusterSecretFile holds what all nodes know in its first line; null lets nodes believe whoever sends to them
- * @param pagesNeedKey      whether HTTP pages other than the probes are shown only to who brings an API key
+ * @param keysFile file of hashed API keys, or null to give all clients full access
+ * @param failuresPerSecond maximum authentication failures per second that receive a response
+ * @param clusterSecretFile file whose first line is the shared cluster secret, or null to disable peer authentication
+ * @param pagesNeedKey whether HTTP endpoints other than health probes require an API key
  */
 public record SecuritySettings(
         @Nullable Path keysFile,
@@ -18,17 +18,17 @@ public record SecuritySettings(
         boolean pagesNeedKey) {
     private static final int DEFAULT_FAILURES = 10;
 
-    /** Checks the values. */
+    /** Validates the settings. */
     public SecuritySettings {
         if (failuresPerSecond < 1 || failuresPerSecond > 1_000) {
-            throw NodeConfig.invalid("security.failures-per-s must be 1 to 1000");
+            throw NodeConfig.invalid("security.failures-per-s must be between 1 and 1000, but is " + failuresPerSecond);
         }
         if (pagesNeedKey && keysFile == null) {
-            throw NodeConfig.invalid("security.pages-need-key: there are no keys without security.keys-file");
+            throw NodeConfig.invalid("http.require-auth: requires security.keys-file to be set");
         }
     }
 
-    /** Returns a node that trusts everybody who reaches it. */
+    /** Returns settings with all authentication disabled. */
     public static SecuritySettings none() {
         return new SecuritySettings(null, DEFAULT_FAILURES, null, false);
     }

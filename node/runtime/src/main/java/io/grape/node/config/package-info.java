@@ -1,7 +1,7 @@
 /**
- * What a node is told: records that check themselves, and the YAML file they are read from.
+ * Node configuration: self-validating settings records and their YAML parser.
  *
- * <p>Immutable, for any thread. Knows no other part of the node.
+ * <p>The records are immutable and thread-safe. Start with {@link io.grape.node.config.NodeConfig}.
  */
 @NullMarked
 package io.grape.node.config;

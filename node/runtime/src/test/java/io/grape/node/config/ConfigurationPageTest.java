@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** docs/configuration.md lists the keys; run with -Dgrape.docs.write=true to write it anew. */
+/**
+ * Checks the key table in docs/reference/configuration.md. Run with {@code -Dgrape.docs.write=true} to regenerate it.
+ */
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../../docs/configuration.md");
     private static final String BEGIN = "<!-- begin: written by ConfigurationPageTest -->\n";
@@ -16,7 +18,7 @@ class ConfigurationPageTest {
     @Test
     void thePageListsEveryKeyWithItsDefault() throws IOException {
         NodeConfig usual = NodeConfigFile.parse("{}", Path.of(""));
-        StringBuilder table = new StringBuilder("| key | default | unit or kind | meaning |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| Key | Default | Type or unit | Description |\n|---|---|---|---|\n");
         for (ConfigKey key : ConfigKeys.ALL) {
             Object value = key.value().apply(usual);
             table.append("| `%s` | %s | %s | %s |\n"

@@ -64,19 +64,19 @@ class NodeConfigFileTest {
                     nod: {id: 1}                                             | nod: unknown key; did you mean node?
                     node: {idd: 1}                                           | node.idd: unknown key; did you mean node.id?
                     clients: {expiry-ms: 9999}                               | clients.expiry-ms must be at least 10000
-                    node: 1                                                  | node: is not a map
-                    [1, 2]                                                   | is not a map
-                    node: {id: one}                                          | node.id: 'one' is not a whole number
+                    node: 1                                                  | node: must be a map
+                    [1, 2]                                                   | must be a map
+                    node: {id: one}                                          | node.id: 'one' is not an integer
                     node: {id: 40000}                                        | not between 0 and 32767
-                    cluster: {members: 7}                                    | cluster.members: is not a list
-                    cluster: {members: [{id: 0}]}                            | each member is
-                    cluster: {zones: [a]}                                    | cluster.zones: is not a map
-                    cluster: {zones: {a: 0}}                                 | a is not followed by a list of nodes
-                    cluster: {zones: {a: [0], b: [0]}}                       | 0 is no number of a node, or is named twice
-                    cluster: {weights: [1]}                                  | cluster.weights: is not a map
-                    cluster: {weights: {a: 1}}                               | a=1 is not a node's number and a weight above 0
-                    cluster: {weights: {1: 0}}                               | 1=0 is not a node's number and a weight above 0
-                    cluster: {weights: {1: 512}}                             | 1=512 is not a node's number and a weight above 0 and at most 100
+                    cluster: {members: 7}                                    | cluster.members: must be a list
+                    cluster: {members: [{id: 0}]}                            | each member must be
+                    cluster: {zones: [a]}                                    | cluster.zones: must be a map
+                    cluster: {zones: {a: 0}}                                 | a must be a list of node ids
+                    cluster: {zones: {a: [0], b: [0]}}                       | 0 is not a node id, or is listed twice
+                    cluster: {weights: [1]}                                  | cluster.weights: must be a map
+                    cluster: {weights: {a: 1}}                               | a=1 must map a node id to a weight above 0
+                    cluster: {weights: {1: 0}}                               | 1=0 must map a node id to a weight above 0
+                    cluster: {weights: {1: 512}}                             | 1=512 must map a node id to a weight above 0 and at most 100
                     cluster: {members: [{id: 1, endpoint: "h:1"}]}           | node.id: 0 is not among
                     cluster: {members: [{id: 0, endpoint: "h"}]}             | is not host:port
                     cluster: {members: [{id: 0, endpoint: "h:70000"}]}       | is not host:port
@@ -84,18 +84,18 @@ class NodeConfigFileTest {
                     sync: {policy: sometimes}                                | sync.policy
                     raft: {heartbeat-ms: 200}                                | election-timeout-ms
                     raft: {heartbeat-ms: 0}                                  | heartbeat-ms
-                    raft: {election-priority: 101}                           | raft.election-priority must be 0 to 100
-                    raft: {lease-percent: 91}                                | raft.lease-percent must be 0 to 90
+                    raft: {election-priority: 101}                           | raft.election-priority must be between 0 and 100
+                    raft: {lease-percent: 91}                                | raft.lease-percent must be between 0 and 90
                     journal: {segment-mib: 1}                                | journal.segment-mib
                     aeron: {external: true}                                  | aeron.external
-                    threads: {processors: 1}                                 | threads.processors: is not a map
-                    threads: {processors: {index: 1}}                        | threads.processors: 'index' is not one of [pipeline, force, apply, query]
-                    threads: {processors: {apply: -1}}                       | -1 is no number of a processor
-                    threads: {processors: {apply: any}}                      | any is no number of a processor
+                    threads: {processors: 1}                                 | threads.processors: must be a map
+                    threads: {processors: {index: 1}}                        | threads.processors: 'index' is not one of [pipeline, sync, apply, query]
+                    threads: {processors: {apply: -1}}                       | -1 is not a valid CPU number
+                    threads: {processors: {apply: any}}                      | any is not a valid CPU number
                     limits: {max-k: 0}                                       | limits
                     http: {enabled: maybe}                                   | http.enabled: 'maybe' is not true or false
                     http: {port: 70000}                                      | http.port
-                    http: {tls-keystore: x}                                  | belong together
+                    http: {tls-keystore: x}                                  | must be set together
                     limits: {max-dimension: 5000}                            | limits
                     limits: {max-points: 3}                                  | did you mean limits.max-
                     security: {failures-per-s: 0}                            | security.failures-per-s

@@ -32,7 +32,7 @@ class NodeConfigTest {
                         + " commit-delay-ms: 5}");
         assertThat(timing.heartbeatIntervalNs()).isEqualTo(20 * MS);
         assertThat(timing.electionTimeoutNs()).isEqualTo(300 * MS);
-        assertThat(timing.electionDelayNs()).as("70 of 100 of a timeout").isEqualTo(210 * MS);
+        assertThat(timing.electionDelayNs()).as("70 percent of the election timeout").isEqualTo(210 * MS);
         assertThat(timing.leaseNs()).isEqualTo(240 * MS);
         assertThat(timing.commitDelayNs()).isEqualTo(5 * MS);
     }

@@ -7,13 +7,13 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A checkpoint was taken, or a snapshot installed, as far as one step of it. */
+/** JFR event for a completed step of a checkpoint or snapshot installation. */
 @Name("io.grape.CheckpointStep")
 @Label("Checkpoint step")
 @Category("Grape")
-@Description("A step of a checkpoint that is taken, or of a snapshot that is installed")
+@Description("A step of a checkpoint or snapshot installation completed")
 @StackTrace(false)
-@SuppressWarnings("UnusedVariable") // the recorder reads the fields
+@SuppressWarnings("UnusedVariable") // JFR reads the fields.
 final class CheckpointStepEvent extends Event {
     @Label("Group")
     private final int group;
@@ -26,7 +26,7 @@ final class CheckpointStepEvent extends Event {
         this.step = step;
     }
 
-    /** Records a step. Thread: the one that took it. */
+    /** Commits the event on the thread that performed the step. */
     static void record(int group, String step) {
         new CheckpointStepEvent(group, step).commit();
     }

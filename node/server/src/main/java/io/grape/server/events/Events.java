@@ -4,42 +4,42 @@ import java.util.concurrent.TimeUnit;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Tells Java Flight Recorder what happened, if anybody ever began a recording in this process.
+ * Emits Java Flight Recorder events if JFR has been initialized in this process.
  *
- * <p>Otherwise no event class is loaded: the first of them makes the JVM read what it knows of all events, which holds up the thread on which
- * it happens for some 60 ms, and with it the first clients of a node. Any thread.
+ * <p>Otherwise no event class is loaded. Loading the first one makes the JVM read all event metadata, which stalls
+ * the calling thread for about 60 ms. Thread-safe.
  */
 public final class Events {
-    /** Requests that take at least so long are worth an event. */
+    /** Minimum duration of a request that is reported as slow. */
     public static final long SLOW_REQUEST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Forces that take at least so long are told. */
+    /** Minimum duration of a journal sync that is reported as slow. */
     static final long SLOW_FORCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Events() {}
 
-    /** A group has another leader as seen here, none, or another term. */
+    /** Records a change of a group's leader or term. */
     public static void leadership(int group, long term, int leader, boolean here) {
         if (FlightRecorder.isInitialized()) {
             LeadershipEvent.record(group, term, leader, here);
         }
     }
 
-    /** The journal was forced; only a slow force is told. */
+    /** Records a journal sync if it was slow. */
     public static void force(long durationNs) {
         if (durationNs >= SLOW_FORCE_NS && FlightRecorder.isInitialized()) {
             SlowForceEvent.record(durationNs);
         }
     }
 
-    /** A request took long. */
+    /** Records a slow request. */
     public static void slowRequest(String kind, boolean refused, long durationNs) {
         if (FlightRecorder.isInitialized()) {
             SlowRequestEvent.record(kind, refused, durationNs);
         }
     }
 
-    /** A checkpoint was taken, or a snapshot installed, as far as one step of it. */
+    /** Records a completed step of a checkpoint or snapshot installation. */
     public static void checkpointStep(int group, String step) {
         if (FlightRecorder.isInitialized()) {
             CheckpointStepEvent.record(group, step);

@@ -7,13 +7,13 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A group has another leader as seen here, none, or another term: an election began or ended. */
+/** JFR event for a locally observed change of a group's leader or term. */
 @Name("io.grape.Leadership")
 @Label("Leadership")
 @Category("Grape")
-@Description("A group has another leader as seen here, none, or another term")
+@Description("A group's leader or term changed")
 @StackTrace(false)
-@SuppressWarnings("UnusedVariable") // the recorder reads the fields
+@SuppressWarnings("UnusedVariable") // JFR reads the fields.
 final class LeadershipEvent extends Event {
     @Label("Group")
     private final int group;
@@ -22,10 +22,10 @@ final class LeadershipEvent extends Event {
     private final long term;
 
     @Label("Leader")
-    @Description("Node id, or -1 while there is none")
+    @Description("Node id, or -1 if there is no leader")
     private final int leader;
 
-    @Label("Here")
+    @Label("Local node is leader")
     private final boolean here;
 
     private LeadershipEvent(int group, long term, int leader, boolean here) {
@@ -35,7 +35,7 @@ final class LeadershipEvent extends Event {
         this.here = here;
     }
 
-    /** Records a change. Thread: the pipeline's. */
+    /** Commits the event. Called on the pipeline thread. */
     static void record(int group, long term, int leader, boolean here) {
         new LeadershipEvent(group, term, leader, here).commit();
     }

@@ -8,15 +8,15 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** A force of the journal took long, and every write waited for it. */
-@Name("io.grape.SlowForce")
-@Label("Slow force")
+/** JFR event for a slow journal sync, which delays all pending writes. */
+@Name("io.grape.SlowSync")
+@Label("Slow journal sync")
 @Category("Grape")
-@Description("A force of the journal took 20 ms or more")
+@Description("A journal sync took at least 20 ms")
 @StackTrace(false)
-@SuppressWarnings("UnusedVariable") // the recorder reads the fields
+@SuppressWarnings("UnusedVariable") // JFR reads the fields.
 final class SlowForceEvent extends Event {
-    @Label("Took")
+    @Label("Latency")
     @Timespan(Timespan.NANOSECONDS)
     private final long took;
 
@@ -24,7 +24,7 @@ final class SlowForceEvent extends Event {
         this.took = took;
     }
 
-    /** Records a slow force. Thread: the force agent's. */
+    /** Commits the event. Called on the journal sync thread. */
     static void record(long durationNs) {
         new SlowForceEvent(durationNs).commit();
     }

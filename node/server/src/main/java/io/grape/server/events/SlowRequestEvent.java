@@ -8,22 +8,22 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** A search, or another request, took long from its arrival to its answer. */
+/** JFR event for a request with high server-side latency. */
 @Name("io.grape.SlowRequest")
 @Label("Slow request")
 @Category("Grape")
-@Description("A request took 100 ms or more from its arrival to its answer")
+@Description("A request took at least 100 ms from arrival to response")
 @StackTrace(false)
-@SuppressWarnings("UnusedVariable") // the recorder reads the fields
+@SuppressWarnings("UnusedVariable") // JFR reads the fields.
 final class SlowRequestEvent extends Event {
     @Label("Kind")
     @Description("search, get, upsert, delete or collection")
     private final String kind;
 
-    @Label("Refused")
+    @Label("Rejected")
     private final boolean refused;
 
-    @Label("Took")
+    @Label("Latency")
     @Timespan(Timespan.NANOSECONDS)
     private final long took;
 
@@ -33,7 +33,7 @@ final class SlowRequestEvent extends Event {
         this.took = took;
     }
 
-    /** Records a request. Thread: whichever answered it. */
+    /** Commits the event on the thread that sent the response. */
     static void record(String kind, boolean refused, long durationNs) {
         new SlowRequestEvent(kind, refused, durationNs).commit();
     }

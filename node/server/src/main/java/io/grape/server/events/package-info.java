@@ -1,8 +1,8 @@
 /**
- * What Java Flight Recorder is told: rare events that explain a latency, each with what it is about.
+ * Java Flight Recorder events that help explain latency spikes.
  *
- * <p>They cost next to nothing while nobody records. Written by the thread on which they happen; none is on the way of every
- * write or search.
+ * <p>Events are emitted on the thread where they occur, and never for a normal write or search. Their cost is
+ * negligible when no recording is active.
  */
 @NullMarked
 package io.grape.server.events;

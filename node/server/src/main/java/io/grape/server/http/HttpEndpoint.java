@@ -21,14 +21,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's HTTP server: the JDK's, with a bounded number of connections.
+ * The node's HTTP server, built on the JDK server with a bounded number of connections.
  *
- * <p>Each request has a thread of its own, for one that never ends keeps its thread, and probes must be answered meanwhile.
- *
- * <p>It is opened before the node recovers its journal, so that probes are answered from the first moment, and closed last.
+ * <p>Each request runs on its own thread, so a stalled request cannot block health probes. The server opens before
+ * journal recovery, so that probes work during startup, and closes last.
  */
 public final class HttpEndpoint implements AutoCloseable {
-    /** What may be asked for. */
+    /** The available paths, as listed in 404 responses. */
     static final String PAGES = "/metrics, /metrics/shards, /livez, /readyz, /startupz, /cluster/health, /shards, "
             + "/shards/{id} and /migrations";
 
@@ -39,13 +38,13 @@ public final class HttpEndpoint implements AutoCloseable {
     private final boolean isSecure;
 
     /**
-     * What is served.
+     * The server's data sources and access control.
      *
-     * @param nodeId   this node
-     * @param health   probes
-     * @param registry metrics
-     * @param shards   as known here; null while the node starts
-     * @param keys     who may see more than the probes; null for everybody
+     * @param nodeId local node id
+     * @param health state reported by the probes
+     * @param registry Prometheus metrics
+     * @param shards supplies the local view of the shards, or null during startup
+     * @param keys authenticates all requests except probes; null disables authentication
      */
     public record Served(
             int nodeId,
@@ -61,19 +60,20 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * Opens the server.
+     * Binds and starts the server.
      *
-     * @param port     of the node, for settings that name none
-     * @param served   what is served
-     * @throws GrapeException PORT_IN_USE; INVALID_CONFIGURATION for a key store that cannot be used
+     * @param port the node's port number, used if the settings specify none
+     * @param served the data sources
+     * @throws GrapeException with {@code PORT_IN_USE} if the port cannot be bound, or {@code INVALID_CONFIGURATION}
+     *     if the host or key store is unusable
      */
     public static HttpEndpoint open(HttpSettings settings, int port, Served served) {
         limitConnections();
         InetSocketAddress address = new InetSocketAddress(
                 settings.host(), settings.port() == HttpSettings.PORT_OF_NODE ? port : settings.port());
         HttpServer server = bind(settings, address);
-        // Not virtual ones: for those the JDK's writer begins small and is copied for every word, 24 MB for a page of
-        // metrics.
+        // Use platform threads: on virtual threads the JDK's writer repeatedly regrows its buffer, allocating about 24
+        // MB per scrape.
         ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform()
                 .daemon()
                 .name("grape-" + served.nodeId() + "-http-", 1)
@@ -97,7 +97,8 @@ public final class HttpEndpoint implements AutoCloseable {
                                 .handle(exchange))
                 .getFilters()
                 .addAll(filters);
-        // Probes ask for no key and wait for nobody: who asks them has none, and they tell little.
+        // Probes bypass authentication and the concurrency limit: supervisors have no API key, and probes expose
+        // little.
         page(server, "/livez", pages::live, List.of());
         page(server, "/readyz", pages::ready, List.of());
         page(server, "/startupz", pages::started, List.of());
@@ -105,7 +106,7 @@ public final class HttpEndpoint implements AutoCloseable {
         page(server, "/shards", pages::shards, filters);
         page(server, "/shards/", pages::shard, filters);
         page(server, "/migrations", pages::migrations, filters);
-        // Whatever else is asked for ends here, and is told what there is.
+        // Any other path returns 404 with a list of the valid paths.
         page(server, "/", (rest, query, json) -> Pages.unknown(json), filters);
     }
 
@@ -116,13 +117,13 @@ public final class HttpEndpoint implements AutoCloseable {
     private static HttpServer bind(HttpSettings settings, InetSocketAddress address) {
         if (address.isUnresolved()) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "http.host: '" + settings.host() + "' is unknown");
+                    ErrorCode.INVALID_CONFIGURATION, "http.host: cannot resolve '" + settings.host() + "'");
         }
         try {
             if (!settings.isSecure()) {
                 return HttpServer.create(address, BACKLOG);
             }
-            // Before the port is taken, which nobody would give back.
+            // Load the certificate before binding, so that a failure does not leak the port.
             HttpsConfigurator certificate = new HttpsConfigurator(KeyStores.context(settings));
             HttpsServer secure = HttpsServer.create(address, BACKLOG);
             secure.setHttpsConfigurator(certificate);
@@ -131,8 +132,7 @@ public final class HttpEndpoint implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.PORT_IN_USE,
-                    "the HTTP server cannot listen on TCP " + address + ": " + ex.getMessage()
-                            + "; set http.port, or http.enabled: false",
+                    "the HTTP server cannot listen on TCP " + address + ": " + ex.getMessage() + "; change http.port or set http.enabled: false",
                     ex);
         } catch (IOException ex) {
             throw new FaultException(
@@ -143,7 +143,10 @@ public final class HttpEndpoint implements AutoCloseable {
         }
     }
 
-    /** The JDK's server reads its limits from system properties, once in a process; what an operator has set stays. */
+    /**
+     * The JDK server reads its limits from system properties once per process. Values set by the operator take
+     * precedence.
+     */
     private static void limitConnections() {
         setUnlessSet("jdk.httpserver.maxConnections", "256");
         setUnlessSet("sun.net.httpserver.maxIdleConnections", "32");
@@ -157,7 +160,7 @@ public final class HttpEndpoint implements AutoCloseable {
         }
     }
 
-    /** Returns where it listens, for example {@code http://127.0.0.1:9410}. */
+    /** Returns the base URL, for example {@code http://127.0.0.1:9410}. */
     public String url() {
         InetSocketAddress address = server.getAddress();
         String host = address.getAddress().getHostAddress();

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where metrics, probes and pages are served.
+ * Settings of the HTTP server for metrics, health probes and status pages.
  *
- * @param enabled      whether there is a server at all
- * @param host         address that it binds; loopback unless told otherwise
- * @param port         TCP port; {@link #PORT_OF_NODE} for the number of the node's UDP port, 0 for any that is free
- * @param keyStore     PKCS #12 file with the certificate and its key; null for plain HTTP
- * @param passwordFile holds the password of that file in its first line
+ * @param enabled whether to start the server
+ * @param host bind address; loopback by default
+ * @param port TCP port, {@link #PORT_OF_NODE}, or 0 for an ephemeral port
+ * @param keyStore PKCS #12 file with the certificate and private key, or null for plain HTTP
+ * @param passwordFile file whose first line is the key store password
  */
 public record HttpSettings(
         boolean enabled,
@@ -20,36 +20,36 @@ public record HttpSettings(
         int port,
         @Nullable Path keyStore,
         @Nullable Path passwordFile) {
-    /** TCP and UDP ports are counted apart, so the node's number serves for both. */
+    /** Selects the TCP port with the same number as the node's UDP port. */
     public static final int PORT_OF_NODE = -1;
 
-    /** Address of a node that is told nothing else. */
+    /** The default bind address. */
     public static final String LOOPBACK = "127.0.0.1";
 
-    /** Checks the values. */
+    /** Validates the settings. */
     public HttpSettings {
         if (port < PORT_OF_NODE || port > 65_535) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.port must be 0 to 65535");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.port must be between 0 and 65535, but was " + port);
         }
         if (host.isBlank()) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.host: is empty");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.host must not be empty");
         }
         if ((keyStore == null) != (passwordFile == null)) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.tls-keystore and http.tls-password-file belong together");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.tls-keystore and http.tls-password-file must be set together");
         }
     }
 
-    /** Returns a server on loopback, at the number of the node's UDP port, without TLS. */
+    /** Returns settings for plain HTTP on loopback, using the node's port number. */
     public static HttpSettings defaults() {
         return new HttpSettings(true, LOOPBACK, PORT_OF_NODE, null, null);
     }
 
-    /** Returns no server, for nodes that are part of another program. */
+    /** Returns settings that disable the server, for embedded nodes. */
     public static HttpSettings none() {
         return new HttpSettings(false, LOOPBACK, PORT_OF_NODE, null, null);
     }
 
-    /** Returns whether it speaks TLS. */
+    /** Returns whether TLS is enabled. */
     public boolean isSecure() {
         return keyStore != null;
     }

@@ -13,9 +13,10 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * A page of JSON: GET and HEAD of exactly one path, or of all below one that ends in a slash.
+ * Serves JSON for GET and HEAD requests. A path that ends in a slash matches as a prefix; any other path must match
+ * exactly.
  *
- * <p>The page is made in memory first, so that a failure is a clean 500. Thread: one of the server's.
+ * <p>The body is rendered in memory first, so that a failure produces a well-formed 500 response. Thread-safe.
  */
 final class JsonPage implements HttpHandler {
     static final int OK = 200;
@@ -31,15 +32,15 @@ final class JsonPage implements HttpHandler {
     private final String path;
     private final Content content;
 
-    /** Writes one page. */
+    /** Renders a response body. */
     @FunctionalInterface
     interface Content {
         /**
          * Writes one JSON value.
          *
-         * @param rest  of the path behind the page's own
-         * @param query of the request, or empty
-         * @return the status
+         * @param rest the part of the request path after the page's path
+         * @param query the query string, or an empty string
+         * @return the HTTP status code
          */
         int write(String rest, String query, JsonGenerator json);
     }
@@ -75,15 +76,15 @@ final class JsonPage implements HttpHandler {
     private int page(String asked, String query, ByteArrayOutputStream body) {
         boolean isMine = path.endsWith("/") ? asked.startsWith(path) : asked.equals(path);
         if (!isMine) {
-            error(body, "no such page; there are " + HttpEndpoint.PAGES);
+            error(body, "not found; available paths: " + HttpEndpoint.PAGES);
             return NOT_FOUND;
         }
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), body)) {
             return content.write(asked.substring(path.length()), query, json);
         } catch (RuntimeException defect) {
-            LOG.error("page failed path={} code={}", asked, ErrorCode.INTERNAL, defect);
+            LOG.error("HTTP request failed: path={} code={}", asked, ErrorCode.INTERNAL, defect);
             body.reset();
-            error(body, "the page failed; the node's log says why");
+            error(body, "internal error; see the node's log for details");
             return FAILED;
         }
     }
@@ -101,7 +102,7 @@ final class JsonPage implements HttpHandler {
         }
     }
 
-    /** Writes a list of sentences. */
+    /** Writes a property whose value is an array of strings. */
     static void strings(JsonGenerator json, String name, List<String> values) {
         json.writeArrayPropertyStart(name);
         values.forEach(json::writeString);

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Lets in whoever brings an API key, of any role: {@code Authorization: Bearer KEY}. Threads: the server's. */
+/** Requires a valid API key of any role in an {@code Authorization: Bearer KEY} header. Thread-safe. */
 final class KeyFilter extends Filter {
     private static final String SCHEME = "Bearer ";
     private static final int UNAUTHORIZED = 401;
@@ -43,6 +43,6 @@ final class KeyFilter extends Filter {
 
     @Override
     public String description() {
-        return "asks for an API key";
+        return "requires an API key";
     }
 }

@@ -13,14 +13,15 @@ import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** Certificates of the HTTP server. */
+/** Loads the HTTP server's TLS certificate. */
 final class KeyStores {
     private KeyStores() {}
 
     /**
-     * Reads the certificate that the settings name.
+     * Creates a TLS context from the configured key store.
      *
-     * @throws GrapeException INVALID_CONFIGURATION if it cannot be used; the text names the file and never the password
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the key store is unusable; the message never
+     *     includes the password
      */
     static SSLContext context(HttpSettings settings) {
         Path file = Objects.requireNonNull(settings.keyStore());

@@ -21,11 +21,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /metrics}: the node's own, and the JVM's, {@code jvm_*} and {@code process_*}, as the official library names them.
+ * Serves {@code /metrics}: Grape's metrics and the Prometheus client's standard {@code jvm_*} and {@code process_*}
+ * metrics.
  *
- * <p>The JVM's are added when the page is first asked for. Their management beans cost a tenth of a second of a start, which the
- * first search would wait for. They read what the JVM itself has counted since it began; only {@code
- * jvm_memory_pool_allocated_bytes_total} begins with the first request. Threads: those of the server.
+ * <p>JVM metrics are registered on the first scrape, because loading their management beans would add about 100 ms to
+ * startup. They still count from JVM start, except for {@code jvm_memory_pool_allocated_bytes_total}. Thread-safe.
  */
 final class MetricsPage implements HttpHandler {
     private final PrometheusRegistry registry;
@@ -50,7 +50,7 @@ final class MetricsPage implements HttpHandler {
         return made;
     }
 
-    /** One by one: {@code JvmMetrics} keeps every registry that it was given for good, and with it everything of a closed node. */
+    /** Avoids {@code JvmMetrics}, which retains every registry forever and would leak closed nodes. */
     private void registerJvm() {
         JvmThreadsMetrics.builder().register(withoutDeadlocks());
         JvmBufferPoolMetrics.builder().register(registry);
@@ -64,7 +64,7 @@ final class MetricsPage implements HttpHandler {
         ProcessMetrics.builder().register(registry);
     }
 
-    /** To look for deadlocks the JVM stops every thread, twice for each reading of the page. */
+    /** Filters out the deadlock metrics, which require two stop-the-world pauses per scrape. */
     private PrometheusRegistry withoutDeadlocks() {
         return new PrometheusRegistry() {
             @Override

@@ -7,13 +7,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node lives, has started, and may be sent requests. Any thread.
+ * Tracks a node's liveness, startup and readiness. Thread-safe.
  *
- * <p>Live: none of its threads has failed. Started: its journal is recovered and its threads run. Ready: started, not
- * stopping, and every group that it has a replica of has a leader, and is applied here up to {@link #MAX_LAG_ENTRIES}.
+ * <ul>
+ *   <li>Live: no thread has failed.
+ *   <li>Started: the journal has been recovered and the threads are running.
+ *   <li>Ready: live, started and not stopping, and every local replica has a leader and an apply lag of at most
+ *       {@link #MAX_LAG_ENTRIES}.
+ * </ul>
  */
 public final class NodeHealth {
-    /** A replica that is further behind is not ready: it would answer from the past, or let clients wait. */
+    /** Maximum apply lag of a ready replica. With more lag, reads would be stale or delayed. */
     public static final long MAX_LAG_ENTRIES = 10_000;
 
     private static final int MOST_NAMED = 5;
@@ -22,24 +26,22 @@ public final class NodeHealth {
     private volatile @Nullable Supplier<List<GroupView>> groups;
     private volatile boolean stopping;
 
-    /**
-     * @param failure of one of the node's threads, or null
-     */
+    /** @param failure supplies the exception that terminated a node thread, or null */
     public NodeHealth(Supplier<@Nullable Throwable> failure) {
         this.failure = failure;
     }
 
-    /** The node has started. */
+    /** Marks startup as complete and sets the source of the local groups. */
     public void started(Supplier<List<GroupView>> running) {
         groups = running;
     }
 
-    /** The node is about to stop: it is sent nothing new. */
+    /** Marks the node as not ready because it is shutting down. */
     public void stopping() {
         stopping = true;
     }
 
-    /** Returns the groups; none while the node starts. */
+    /** Returns the local groups, or an empty list during startup. */
     public List<GroupView> groups() {
         Supplier<List<GroupView>> running = groups;
         return running == null ? List.of() : running.get();
@@ -49,13 +51,13 @@ public final class NodeHealth {
         return groups != null;
     }
 
-    /** Returns what is wrong with the process itself; empty when it lives. */
+    /** Returns the reasons why the node is not live, or an empty list if it is. */
     List<String> againstLife() {
         Throwable failed = failure.get();
         return failed == null ? List.of() : List.of("a thread failed: " + failed);
     }
 
-    /** Returns why it should not be sent requests; empty when it is ready. */
+    /** Returns the reasons why the node is not ready, or an empty list if it is. */
     public List<String> againstReadiness() {
         List<String> reasons = new ArrayList<>(againstLife());
         if (!hasStarted()) {
@@ -67,16 +69,16 @@ public final class NodeHealth {
         List<GroupView> all = groups();
         name(
                 reasons,
-                "no leader is known of group ",
+                "no known leader for group ",
                 all.stream().filter(group -> !group.hasLeader()).toList());
         name(
                 reasons,
-                "more than " + MAX_LAG_ENTRIES + " committed entries are not applied of group ",
+                "apply lag exceeds " + MAX_LAG_ENTRIES + " entries for group ",
                 all.stream().filter(group -> group.applyLag() > MAX_LAG_ENTRIES).toList());
         return reasons;
     }
 
-    /** Returns whether it may be sent requests. */
+    /** Returns whether the node is ready to serve requests. */
     public boolean isReady() {
         return againstReadiness().isEmpty();
     }
@@ -84,7 +86,7 @@ public final class NodeHealth {
     private static void name(List<String> reasons, String what, List<GroupView> groups) {
         groups.stream().limit(MOST_NAMED).forEach(group -> reasons.add(what + group.groupId()));
         if (groups.size() > MOST_NAMED) {
-            reasons.add(what + "... and of " + (groups.size() - MOST_NAMED) + " others");
+            reasons.add(what + "... (" + (groups.size() - MOST_NAMED) + " more)");
         }
     }
 }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** What the pages of JSON say. Each is as this node sees the cluster. Any thread. */
+/** Renders the JSON probes and status pages from this node's view of the cluster. Thread-safe. */
 final class Pages {
     private static final Pattern TOP = Pattern.compile("(?:.*&)?top=([0-9]{1,4})(?:&.*)?");
     private static final int DEFAULT_TOP = 20;
@@ -79,7 +79,7 @@ final class Pages {
         return JsonPage.OK;
     }
 
-    /** The worst of what is known here; a node that is not ready knows of at least one thing that is missing. */
+    /** Returns the worst locally known health. A node that is not ready counts as degraded. */
     private ClusterHealth clusterHealth(@Nullable ShardView view, List<String> reasons) {
         List<ShardHealth> known = new ArrayList<>();
         known.add(reasons.isEmpty() ? ShardHealth.OK : ShardHealth.DEGRADED);
@@ -129,7 +129,7 @@ final class Pages {
         int shard = rest.matches("[0-9]{1,6}") ? Integer.parseInt(rest) : -1;
         if (shard < 0 || shard >= table.shardCount()) {
             json.writeStartObject();
-            json.writeStringProperty("error", "shards are numbered 0 to " + (table.shardCount() - 1));
+            json.writeStringProperty("error", "shard id must be between 0 and " + (table.shardCount() - 1));
             json.writeEndObject();
             return JsonPage.NOT_FOUND;
         }
@@ -225,7 +225,7 @@ final class Pages {
 
     static int unknown(JsonGenerator json) {
         json.writeStartObject();
-        json.writeStringProperty("error", "no such page; there are " + HttpEndpoint.PAGES);
+        json.writeStringProperty("error", "not found; available paths: " + HttpEndpoint.PAGES);
         json.writeEndObject();
         return JsonPage.NOT_FOUND;
     }

@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 
-/** Makes a few pages at a time, so that those who read theirs slowly hold a bounded part of the heap. Threads: the server's. */
+/** Limits concurrent requests, which bounds the heap held by responses to slow clients. Thread-safe. */
 final class TurnFilter extends Filter {
     private static final int AT_A_TIME = 2;
 
@@ -23,6 +23,6 @@ final class TurnFilter extends Filter {
 
     @Override
     public String description() {
-        return "lets a few pages be made at a time";
+        return "limits concurrent requests";
     }
 }

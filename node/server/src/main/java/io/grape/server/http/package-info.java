@@ -1,8 +1,8 @@
 /**
- * What a node says over HTTP: metrics for Prometheus, probes for supervisors, and pages for operators.
+ * The node's read-only HTTP interface: Prometheus metrics, health probes and status pages.
  *
- * <p>Nothing here is on the way of a write or a search: pages read counters and snapshots that other threads publish, on the
- * server's few threads. It listens on loopback unless told otherwise, answers GET and HEAD only, and changes nothing.
+ * <p>Handlers run on the HTTP server's threads, outside the write and search paths, and read counters and snapshots
+ * published by other threads. The server listens on loopback by default.
  */
 @NullMarked
 package io.grape.server.http;

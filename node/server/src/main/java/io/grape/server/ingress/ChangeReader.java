@@ -4,17 +4,17 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.server.session.ReplyPublisher;
 
-/** Answers {@code ReadChanges} out of a group's log. Thread: the inbound agent's, which is the one that owns the log. */
+/** Serves {@code ReadChanges} requests from a group's log. Called on the ingress thread, which owns the log. */
 @FunctionalInterface
 public interface ChangeReader {
-    /** For a node that shows its log to nobody. */
+    /** Rejects all requests, for nodes without a change feed. */
     ChangeReader NONE = (request, replies) -> ErrorCode.UNSUPPORTED_VERSION;
 
     /**
-     * Answers a request.
+     * Handles a request.
      *
-     * @param replies the way back
-     * @return OK if it was answered, else why it is refused
+     * @param replies publisher for the response
+     * @return {@code OK} if a response was sent; otherwise the error, which the caller sends
      */
     ErrorCode read(ReadChangesDecoder request, ReplyPublisher replies);
 }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Duties of many groups that are due every few seconds: some have their turn now, the others next. A thousand idle groups would
- * otherwise cost three thousand looks each time, more than all else that an idle node does.
+ * Polls infrequent per-group tasks in round-robin batches. With thousands of groups, polling every task on every duty
+ * cycle would dominate an idle node's CPU usage. Not thread-safe.
  */
 final class DutiesInTurn implements InboundDuty {
-    /** Duties that are looked at at a time. */
+    /** Maximum number of tasks polled per call. */
     static final int A_TURN = 32;
 
-    /** Between two times if there are more: an agent has several turns for each thing that wakes it. */
+    /** Minimum interval between batches if there is more than one, because each wakeup causes several duty cycles. */
     static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final InboundDuty[] duties;

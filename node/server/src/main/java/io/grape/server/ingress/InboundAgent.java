@@ -23,13 +23,16 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Polls the node's subscriptions and feeds the pipeline. It does no other work than to check and to copy.
+ * Polls the node's subscriptions, validates frames and copies them into the Raft pipeline's ring. Also drives
+ * periodic tasks and client sessions.
  *
- * <p>Raft frames go before clients' requests. A Raft frame that finds the ring full stays where it is, which holds its
- * sender back; a request is answered with back-pressure. Thread: its own, or the pipeline's.
+ * <p>Raft frames are polled before client requests. When the ring is full, a Raft frame is left in its stream, which
+ * applies backpressure to the sender, and a client request is rejected with {@code BACK_PRESSURE}.
+ *
+ * <p>Runs on the ingress thread, which may be shared with the pipeline.
  */
 public final class InboundAgent implements Agent {
-    /** Fragments in a turn; between machines a vector may be several. */
+    /** Maximum fragments per duty cycle. Over a network, one vector may span several fragments. */
     private static final int RAFT_LIMIT = 512;
 
     private static final int INGRESS_LIMIT = 256;
@@ -52,10 +55,10 @@ public final class InboundAgent implements Agent {
     private volatile long malformed;
     private volatile long ringFull;
 
-    /** Takes what other nodes say of hand-offs. */
+    /** Receives shard migration messages from peers. */
     @FunctionalInterface
     interface HandoffFrames {
-        /** A node that hands nothing over. */
+        /** Discards all messages, for nodes that do not migrate shards. */
         HandoffFrames NONE = (templateId, message, offset, length, nowNs) -> true;
 
         /** See {@link io.grape.cluster.migration.HandoffDuty#onPeerFrame}. */
@@ -86,8 +89,8 @@ public final class InboundAgent implements Agent {
     @HotPath
     public int doWork() {
         nowNs = clock.nanoTime();
-        // What it reads from the sockets is polled, stepped and written in this turn, and what that sends leaves with
-        // the next.
+        // Run the transport first, so that data it reads from the sockets is processed in this duty cycle. The
+        // resulting messages are sent in the next.
         int work = transport.doSendWork();
         work += transport.pollRaft(onRaft, RAFT_LIMIT);
         work += transport.pollIngress(onIngress, INGRESS_LIMIT);
@@ -97,9 +100,12 @@ public final class InboundAgent implements Agent {
         return work + sessions.doWork(nowNs);
     }
 
-    /** What a peer says of its replicas is a command of group 0, in which a node proposes it that leads; another one drops it. */
+    /**
+     * A peer's placement command becomes a proposal to the metadata group, and is dropped unless this node is the
+     * leader.
+     */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean onRaft(DirectBuffer message, int offset, int length, int aeronSessionId) {
         if (FrameCheck.check(message, offset, length) != ErrorCode.OK || length > ring.maxLength()) {
             malformed++;
@@ -125,9 +131,9 @@ public final class InboundAgent implements Agent {
     }
 
     /**
-     * Takes a checked chunk of a shard or of a snapshot, which came on the bulk stream. The pipeline's thread.
+     * Handles a validated shard or snapshot chunk from the bulk stream. Called on the pipeline thread.
      *
-     * @return false to have it offered again
+     * @return false if the chunk must be redelivered
      */
     @HotPath
     public boolean onChunk(DirectBuffer message, int offset, int length) {
@@ -138,7 +144,7 @@ public final class InboundAgent implements Agent {
     }
 
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean onIngress(DirectBuffer message, int offset, int length, int aeronSessionId) {
         ErrorCode code = FrameCheck.check(message, offset, length);
         if (code == ErrorCode.OK && length > maxMessageLength) {
@@ -153,28 +159,28 @@ public final class InboundAgent implements Agent {
         return true;
     }
 
-    /** Returns frames that were refused before anything decoded them. Any thread. */
+    /** Returns the number of frames rejected before decoding. Thread-safe. */
     public long malformed() {
         return malformed;
     }
 
-    /** Returns how requests for points found their way. Any thread. */
+    /** Returns the routing outcome counters for sharded requests. Thread-safe. */
     public Lookups lookups() {
         return gate.lookups();
     }
 
-    /** Returns how often clients have asked to read points, collections or changes here. This agent's thread. */
+    /** Returns the number of client reads of points, collections and changes. Ingress thread only. */
     @HotPath
     public long reads() {
         return gate.reads();
     }
 
-    /** Returns frames of sessions that are not open here. Any thread. */
+    /** Returns the number of frames received for unknown sessions. Thread-safe. */
     public long unknownSessions() {
         return gate.unknownSessions();
     }
 
-    /** Returns how often a Raft frame found the ring full and was left for the next poll. Any thread. */
+    /** Returns how often a Raft frame was deferred because the ring was full. Thread-safe. */
     public long ringFull() {
         return ringFull;
     }

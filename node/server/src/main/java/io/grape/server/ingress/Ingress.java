@@ -27,15 +27,15 @@ import java.util.List;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What the inbound agent is made of.
+ * Builds an {@link InboundAgent} from its dependencies.
  *
- * @param transport polled
- * @param ring      fed
- * @param sessions  of clients
- * @param replies   used by the inbound agent alone
- * @param groups    that requests are for
- * @param clock     monotonic
- * @param scope     limits
+ * @param transport the streams to poll
+ * @param ring the Raft pipeline's input ring
+ * @param sessions client sessions
+ * @param replies publisher owned by the ingress thread
+ * @param groups the groups hosted on this node
+ * @param clock monotonic clock
+ * @param scope limits and services for request handling
  */
 public record Ingress(
         NodeStreams transport,
@@ -45,28 +45,28 @@ public record Ingress(
         HostedGroups groups,
         NanoClock clock,
         RequestScope scope) {
-    /** Nobody waits for the answer to an entry that the node itself proposed. */
+    /** The session id of internal proposals, which need no response. */
     static final long NO_SESSION = -1;
 
     /**
-     * Makes the agent, with what the node does on its own account: time and limits in each group's log, the catalog in the data groups, and
-     * shards that move.
+     * Creates the agent with the given tasks and the built-in ones: replicated clocks and limits, catalog propagation
+     * and shard migration.
      */
     public InboundAgent agent(InboundDuty... others) {
         return agent(HandoffLimits.DEFAULT, (nodeId, message, offset, length) -> false, others);
     }
 
-    /** As given, with limits of hand-offs that are not the usual ones, and the way to other nodes. */
+    /** Creates the agent with custom migration limits and a connection to the peers. */
     public InboundAgent agent(HandoffLimits limits, PeerSender network, InboundDuty... others) {
         return agent(AdminRequests.NONE, limits, network, others);
     }
 
     /**
-     * As {@link #agent(InboundDuty...)}, for a node that operators can ask for more.
+     * Creates an agent that also serves replica placement requests.
      *
-     * @param admin   handles replica placement requests
-     * @param limits  of hand-offs
-     * @param network the way to other nodes
+     * @param admin handles replica placement requests
+     * @param limits shard migration limits
+     * @param network sends messages to peers
      */
     public InboundAgent agent(AdminRequests admin, HandoffLimits limits, PeerSender network, InboundDuty... others) {
         Proposals proposals = Proposals.into(ring);

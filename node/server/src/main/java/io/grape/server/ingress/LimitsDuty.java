@@ -9,12 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Brings the {@linkplain StateLimits limits} of this node's configuration into the log of a group that it leads, if that has others.
+ * Proposes this node's configured {@linkplain StateLimits limits} to a group that it leads, if the group's replicated
+ * limits differ.
  *
- * <p>Thread: the inbound agent's. Allocates when there is something to propose.
+ * <p>Confined to the ingress thread. Allocates only when proposing.
  */
 final class LimitsDuty implements InboundDuty {
-    /** Before a proposal whose effect is not seen is made again. */
+    /** Time after which a proposal that has not taken effect is repeated. */
     static final long AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final HostedGroup group;

@@ -18,18 +18,18 @@ import java.util.function.LongSupplier;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * The changes of one group: its applied entries that changed something, as they lie in the journal.
+ * Serves a group's change feed from the journal. The feed consists of the applied entries that modified state.
  *
- * <p>It runs on the thread that owns the log, because compaction does too, so no entry can go while it is copied; a request costs
- * that thread at most a page of {@link #MAX_PAGE_BYTES} and a look at {@link #MAX_ENTRIES} entries. Whose write it was is not
- * told: the session, client and sequence of a frame are zero.
+ * <p>Runs on the thread that owns and compacts the log, so an entry cannot be removed while it is being copied. The
+ * work per request is bounded by {@link #MAX_PAGE_BYTES} and {@link #MAX_ENTRIES}. The writer's session id, client id
+ * and sequence number are zeroed in each frame.
  */
 public final class LogChanges implements ChangeReader {
     static final int MAX_PAGE_BYTES = 64 * 1024;
     static final int MAX_ENTRIES = 4096;
 
     private static final int IDENTITY_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
-    /** Session, correlation, client, sequence, acknowledged through. */
+    /** Covers sessionId, correlationId, clientId, sequence and acknowledgedThrough. */
     private static final int IDENTITY_LENGTH = UpsertEncoder.acknowledgedThroughEncodingOffset() + Long.BYTES;
 
     private final GroupLog log;
@@ -37,7 +37,7 @@ public final class LogChanges implements ChangeReader {
     private final LongSupplier appliedIndex;
     private final Page page;
 
-    /** Room for the changes of one request. The groups of a journal share it, because one thread reads them all. */
+    /** Scratch buffers for one response. Shared by all groups of a journal, which are read by the same thread. */
     public static final class Page {
         private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer(4096);
         private final ExpandableArrayBuffer frames = new ExpandableArrayBuffer(4096);
@@ -50,12 +50,12 @@ public final class LogChanges implements ChangeReader {
         private int count;
         private int bytes;
 
-        /** A shard that came or left was nobody's request. */
+        /** Returns false for migration commands, which do not originate from a client. */
         private boolean isRequest(int at) {
             return frame.wrap(frames, at).templateId() != HandoffCommandDecoder.TEMPLATE_ID;
         }
 
-        /** An entry by which several shards came or left is a change for each of them; any other is one. */
+        /** Adds one change for a client request, or one per moved shard for a migration entry. */
         private void add(long index, int length, Set<Integer> moved) {
             if (isRequest(bytes)) {
                 addChange(index, bytes, length);
@@ -66,7 +66,7 @@ public final class LogChanges implements ChangeReader {
             for (int at = bytes; at < end; ) {
                 int shard = command.wrapAndApplyHeader(frames, at, frame).shard();
                 int each = MessageHeaderDecoder.ENCODED_LENGTH + frame.blockLength();
-                // A command that came twice names shards that had come or left already.
+                // Skip duplicate commands for shards that had already moved.
                 if (left.remove(shard)) {
                     addChange(index, at, each);
                 }
@@ -86,10 +86,10 @@ public final class LogChanges implements ChangeReader {
     }
 
     /**
-     * @param log          of the group; its thread is the one that calls {@link #read}
-     * @param effects      which entries changed something
-     * @param appliedIndex last entry applied
-     * @param page         of all groups of the journal
+     * @param log the group's log; {@link #read} must be called on its owning thread
+     * @param effects records which entries modified state
+     * @param appliedIndex supplies the last applied index
+     * @param page scratch buffers shared by the journal's groups
      */
     public LogChanges(GroupLog log, AppliedEffects effects, LongSupplier appliedIndex, Page page) {
         this.log = log;
@@ -129,7 +129,7 @@ public final class LogChanges implements ChangeReader {
         return ErrorCode.OK;
     }
 
-    /** Copies what fits; returns the index behind the last entry that was looked at. */
+    /** Fills the page and returns the index at which the next read should start. */
     private long collect(long from, long applied, int maxBytes) {
         page.count = 0;
         page.bytes = 0;

@@ -11,29 +11,30 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lets time pass in the log: while this node leads and clients are remembered, it proposes a {@code TimeAdvance} now and
- * then, with what its monotonic clock counted since the one before. A group without clients gets no entry.
+ * Advances a group's replicated time, which expires client deduplication state. While this node is the leader and the
+ * group tracks any clients, it periodically proposes a {@code TimeAdvance} with the monotonic time elapsed since the
+ * previous tick.
  *
- * <p>Replicated time is never ahead of real time, drift of the monotonic clocks aside: a leader counts from the moment
- * at which this node saw itself lead, what it counted for a proposal that was not committed is lost, and an old leader
- * cannot commit anything after a new one counts. A write counts as made at the last step before it. So clients are remembered for the expiry less at most one
- * step, and after changes of leader a little longer.
+ * <p>Apart from clock drift, replicated time never runs ahead of real time: a leader measures only from when it
+ * observes its own leadership, time in uncommitted proposals is lost, and a deposed leader cannot commit once its
+ * successor is measuring. A write is timestamped with the preceding tick. A client can therefore expire up to one
+ * tick early, or somewhat late after leader changes.
  *
- * <p>The clocks of a node's groups step at the same moments, so that their entries share frames and forces.
+ * <p>The clocks of all groups on a node tick together, so that their entries share frames and syncs.
  *
- * <p>Thread: the inbound agent's. Allocates nothing.
+ * <p>Confined to the ingress thread. Does not allocate.
  */
 final class ReplicatedClock implements InboundDuty {
-    /** A client is forgotten at most this part of the expiry too early. */
+    /** Sets the clock's resolution: a client expires at most one tick early. */
     private static final int STEPS_PER_EXPIRY = 16;
 
-    /** In place of a term while this node does not lead. */
+    /** Used instead of a term while this node is not the leader. */
     static final long NOT_LEADING = -1;
 
-    /** Takes proposals. */
+    /** Accepts commands for the group's log. */
     @FunctionalInterface
     interface Proposals {
-        /** Queues a command; answers false when there is no room now. */
+        /** Enqueues a command. Returns false if the queue is full. */
         @HotPath
         boolean offer(DirectBuffer command, int length);
     }
@@ -53,11 +54,11 @@ final class ReplicatedClock implements InboundDuty {
     private long dueNs;
 
     /**
-     * @param leadingTerm the term in which this node leads, or {@link #NOT_LEADING}
-     * @param clientCount clients that are remembered
-     * @param proposals   where the entries go
-     * @param expiryMs    pause after which a client is forgotten
-     * @param originNs    steps are due at whole intervals from it
+     * @param leadingTerm supplies the current term if this node is the leader, otherwise {@link #NOT_LEADING}
+     * @param clientCount supplies the number of clients in the deduplication table
+     * @param proposals receives the ticks
+     * @param expiryMs idle time after which a client's deduplication state expires
+     * @param originNs the time to which ticks are aligned
      */
     ReplicatedClock(
             LongSupplier leadingTerm, IntSupplier clientCount, Proposals proposals, int expiryMs, long originNs) {
@@ -69,7 +70,7 @@ final class ReplicatedClock implements InboundDuty {
         this.originNs = originNs;
     }
 
-    /** Proposes what is due. */
+    /** Proposes a tick if one is due. */
     @Override
     @HotPath
     public int doWork(long nowNs) {

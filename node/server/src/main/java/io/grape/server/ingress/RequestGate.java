@@ -28,10 +28,11 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one checked frame from a client to where it belongs, or answers why not. Thread: the inbound agent's.
+ * Authorizes and routes validated client frames, and responds with an error if a request cannot be dispatched.
+ * Confined to the ingress thread.
  *
- * <p>Every request begins with session and correlation id at the same offsets (a test compares them with the schema), so
- * that a refusal needs no decoder of its own.
+ * <p>Every request starts with its session id and correlation id, so it can be rejected without a type-specific
+ * decoder.
  */
 final class RequestGate {
     static final int SESSION_ID_OFFSET = 0;
@@ -55,11 +56,11 @@ final class RequestGate {
     private long reads;
 
     /**
-     * Who takes what operators ask for.
+     * The handlers of admin requests.
      *
-     * @param moves     of single shards
-     * @param rebalance by plan
-     * @param admin     the rest
+     * @param moves handles single-shard migrations
+     * @param rebalance handles rebalance requests
+     * @param admin handles replica placement requests
      */
     record Operators(ShardMoves moves, RebalanceDesk rebalance, AdminRequests admin) {
         static final Operators NONE = new Operators(ShardMoves.NONE, RebalanceDesk.NONE, AdminRequests.NONE);
@@ -82,9 +83,9 @@ final class RequestGate {
         this.inlineHandlers = InlineHandlers.create(scope.changes(), operators, replies);
     }
 
-    /** Takes a frame whose header and extents were checked. */
+    /** Handles a frame that has passed structural validation. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void onFrame(DirectBuffer message, int offset, int length, long nowNs) {
         header.wrap(message, offset);
         int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
@@ -110,15 +111,15 @@ final class RequestGate {
         }
     }
 
-    /** Returns how requests for points found their way. */
+    /** Returns the routing outcome counters for sharded requests. */
     Lookups lookups() {
         return lookups;
     }
 
     /**
-     * Answers a frame that cannot be decoded, as far as it can be seen whose it is.
+     * Rejects an invalid frame if it is long enough to identify the session and request.
      *
-     * @param code what is wrong with it
+     * @param code the validation error
      */
     void onBadFrame(DirectBuffer message, int offset, int length, ErrorCode code) {
         int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
@@ -233,13 +234,16 @@ final class RequestGate {
         return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
     }
 
-    /** Returns reads of points, collections and changes; not those of status and routes, which every client asks for now and then. */
+    /**
+     * Returns the number of reads of points, collections and changes. Excludes status and route queries, which all
+     * clients send periodically.
+     */
     @HotPath
     long reads() {
         return reads;
     }
 
-    /** Returns requests whose session is not open here; such a client hears nothing and connects again. */
+    /** Returns the number of frames dropped because their session is unknown. The sender times out and reconnects. */
     long unknownSessions() {
         return unknownSessions;
     }

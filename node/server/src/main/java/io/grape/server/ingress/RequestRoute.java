@@ -8,12 +8,13 @@ import io.grape.shards.ShardTable;
 import io.grape.store.group.HostedGroups;
 
 /**
- * Finds out which group a request is for: the one that it names, or the owner of its first point by this node's table.
+ * Determines the target group of a request: the group it specifies, or else the owner according to the local shard
+ * table.
  *
- * <p>Whether that group owns all of its points is not asked here. Thread: the inbound agent's. Allocates nothing.
+ * <p>The group itself verifies ownership later. Confined to the ingress thread. Does not allocate.
  */
 final class RequestRoute {
-    /** The request names no group, and there is more than one that it could be for. */
+    /** Returned if the request specifies no group and more than one could apply. */
     static final int AMBIGUOUS = -2;
 
     private static final int FIRST_DATA_GROUP = 1;
@@ -24,7 +25,7 @@ final class RequestRoute {
         this.router = router;
     }
 
-    /** Returns the group of a checked request, or {@link #AMBIGUOUS}. */
+    /** Returns the target group of a validated request, or {@link #AMBIGUOUS}. */
     @HotPath
     int groupOf(RequestView request) {
         int groupId = request.groupId();

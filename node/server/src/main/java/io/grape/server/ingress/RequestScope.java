@@ -7,13 +7,13 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
- * What requests are measured against.
+ * Limits and services used to handle requests.
  *
- * @param limits           what is accepted
- * @param maxInFlightBytes bytes of commands that may be in the log and not yet applied
- * @param clientExpiryMs   pause after which a client is forgotten
- * @param changes          answers those who follow the log of a group
- * @param upkeep           what the node watches, for the router of group 0
+ * @param limits request limits
+ * @param maxInFlightBytes maximum size of commands that are appended but not yet applied
+ * @param clientExpiryMs idle time after which a client's deduplication state expires
+ * @param changes returns the change feed reader for a group id
+ * @param upkeep provides the node's monitors, given the metadata group's router
  */
 public record RequestScope(
         NodeLimits limits,
@@ -21,7 +21,7 @@ public record RequestScope(
         int clientExpiryMs,
         IntFunction<ChangeReader> changes,
         Function<ShardRouter, Upkeep> upkeep) {
-    /** As given, with logs that are shown to nobody. */
+    /** Creates a context without change feeds or monitoring. */
     public RequestScope(NodeLimits limits, long maxInFlightBytes, int clientExpiryMs) {
         this(limits, maxInFlightBytes, clientExpiryMs, groupId -> ChangeReader.NONE, Upkeep::none);
     }

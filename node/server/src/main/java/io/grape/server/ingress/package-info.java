@@ -1,8 +1,8 @@
 /**
- * The node's way in: polls the transport, checks each frame and each request, and copies what is fit into the pipeline.
+ * Ingress: polls the transport, validates frames and requests, and copies them into the Raft pipeline.
  *
- * <p>One agent, one thread. What can be refused by looking at the request and the catalog is refused here, before it
- * costs a log entry; what only the replicated state can tell is checked again when the entry is applied.
+ * <p>Runs on a single thread. Requests that can be rejected from their content and the catalog never reach the log.
+ * Conditions that depend on replicated state are checked again when the entry is applied.
  */
 @NullMarked
 package io.grape.server.ingress;

@@ -10,25 +10,25 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Shows a node's internals as counters of its media driver, so that {@code AeronStat} shows them beside Aeron's own.
+ * Publishes node state as media driver counters, which {@code AeronStat} displays next to Aeron's own.
  *
  * <pre>
- * type   label                    meaning
- * 9410   grape N group G leader   node that leads as known here, or -1
+ * type   label                    value
+ * 9410   grape N group G leader   leader's node id, or -1 if unknown
  * 9411   grape N group G term     current term
- * 9412   grape N group G last     last entry of the log here
- * 9413   grape N group G durable  last entry that is on disk here by the sync policy
- * 9414   grape N group G commit   last entry known to be committed
- * 9415   grape N group G applied  last entry applied here
- * 9420   grape N batches          batches that the journal wrote
- * 9421   grape N in flight        entries of all groups here that are not applied yet
- * 9422   grape N sessions         open sessions of clients
+ * 9412   grape N group G last     last log index
+ * 9413   grape N group G durable  last index that is durable under the sync policy
+ * 9414   grape N group G commit   commit index
+ * 9415   grape N group G applied  applied index
+ * 9420   grape N batches          journal batches written
+ * 9421   grape N in flight        unapplied entries across all local groups
+ * 9422   grape N sessions         open client sessions
  * </pre>
  *
- * <p>Up to ten times a second, of {@value #MOST_GROUPS} groups at most. One thread.
+ * <p>Updates at most ten times per second, for at most {@value #MOST_GROUPS} groups. Not thread-safe.
  */
 public final class AeronCounters implements Agent {
-    /** Groups that are shown; more would fill the driver's file. */
+    /** Maximum number of groups with counters, to avoid exhausting the driver's counters file. */
     public static final int MOST_GROUPS = 64;
 
     static final int LEADER = 9410;
@@ -48,10 +48,10 @@ public final class AeronCounters implements Agent {
     private final NanoClock clock;
     private long nextNs;
 
-    /** Makes a counter of the driver. */
+    /** Allocates media driver counters. */
     @FunctionalInterface
     public interface Maker {
-        /** Returns what sets it. */
+        /** Allocates a counter and returns its setter. */
         LongConsumer make(int typeId, String label);
     }
 
@@ -63,12 +63,12 @@ public final class AeronCounters implements Agent {
     }
 
     /**
-     * Makes the counters.
+     * Allocates the counters.
      *
-     * @param nodeId   this node
-     * @param groups   with replicas here
-     * @param batches  that the journal wrote
-     * @param sessions open now
+     * @param nodeId local node id
+     * @param groups groups with a local replica
+     * @param batches supplies the number of journal batches written
+     * @param sessions supplies the number of open sessions
      */
     public static AeronCounters of(
             int nodeId,
@@ -124,7 +124,7 @@ public final class AeronCounters implements Agent {
         for (int i = 0; i < figures.length; i++) {
             counters[i].accept(figures[i].getAsLong());
         }
-        // Nothing was done that anybody waits for.
+        // Report no work, so that counter updates do not keep the thread from idling.
         return 0;
     }
 

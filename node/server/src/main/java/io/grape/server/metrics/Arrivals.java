@@ -6,22 +6,25 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.BitUtil;
 
 /**
- * When the requests came that are not answered yet, as well as a table of fixed size can remember them.
+ * A fixed-size hash table of the start times of in-flight requests.
  *
- * <p>A request whose slot is taken by a later one is forgotten: its answer is not timed. So the times are a sample, and a
- * flood of requests costs accuracy and never memory.
+ * <p>A colliding request overwrites the earlier one, whose latency is then not recorded. Under heavy load, latencies
+ * are therefore sampled and memory use stays constant. Each slot is protected by a seqlock and consists of eight
+ * longs:
  *
  * <pre>
- *  slot, 8 longs
- *  0  stamp        odd while it is being written        release / acquire
- *  1  session      2  correlation   3  arrival, ns   4  kind      opaque
- *  5..7            unused: a slot is a cache line
+ * 0     stamp, odd during a write   release/acquire
+ * 1     session id                  opaque
+ * 2     correlation id              opaque
+ * 3     start time in ns            opaque
+ * 4     request kind                opaque
+ * 5..7  padding to a cache line
  * </pre>
  *
- * <p>Threads: one writer; any reader.
+ * <p>Supports one writer thread and any number of readers.
  */
 final class Arrivals {
-    /** No such request is remembered. */
+    /** Returned by {@link #find} if the request is not in the table. */
     static final long UNKNOWN = Long.MIN_VALUE;
 
     private static final int SLOT_LONGS = 8;
@@ -34,9 +37,7 @@ final class Arrivals {
     private final AtomicLongArray slots;
     private final int mask;
 
-    /**
-     * @param capacity requests remembered at once; a power of two
-     */
+    /** @param capacity number of slots; must be a power of two */
     Arrivals(int capacity) {
         if (!BitUtil.isPowerOfTwo(capacity)) {
             throw new IllegalArgumentException(capacity + " is not a power of two");
@@ -45,7 +46,7 @@ final class Arrivals {
         this.mask = capacity - 1;
     }
 
-    /** Remembers a request. The writer's thread. */
+    /** Records the start of a request. Writer thread only. */
     @HotPath
     void put(long sessionId, long correlationId, long nowNs, int kind) {
         int at = slot(sessionId, correlationId);
@@ -60,10 +61,9 @@ final class Arrivals {
     }
 
     /**
-     * Looks a request up.
+     * Looks up a request.
      *
-     * @return its arrival in the upper bits and its kind in the lowest eight, see {@link #elapsedNs} and {@link #kind};
-     *     {@link #UNKNOWN} if it is not remembered
+     * @return the start time and kind, packed for {@link #elapsedNs} and {@link #kind}, or {@link #UNKNOWN}
      */
     @HotPath
     long find(long sessionId, long correlationId) {
@@ -78,13 +78,13 @@ final class Arrivals {
         return isIt && slots.getOpaque(at + STAMP) == stamp ? packed : UNKNOWN;
     }
 
-    /** Returns how long ago a request came, to 55 bits of nanoseconds: more than a year. */
+    /** Returns the time since an entry's request started. The 55-bit range covers more than a year. */
     @HotPath
     static long elapsedNs(long found, long nowNs) {
         return ((nowNs << Byte.SIZE) - (found & (-1L << Byte.SIZE))) >> Byte.SIZE;
     }
 
-    /** Returns the kind of a found request. */
+    /** Returns the request kind, which is stored in an entry's low eight bits. */
     @HotPath
     static int kind(long found) {
         return (int) (found & 0xFF);

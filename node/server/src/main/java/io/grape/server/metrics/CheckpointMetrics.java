@@ -6,22 +6,20 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** Checkpoints and snapshots, over all groups of the node. */
+/** Checkpoint and snapshot metrics, aggregated over the local groups. */
 public final class CheckpointMetrics {
     private static final double NS_PER_S = 1e9;
 
     private final Supplier<List<GroupView>> groups;
 
-    /**
-     * @param groups of this node; any thread
-     */
+    /** @param groups supplies the local groups; must be thread-safe */
     public CheckpointMetrics(Supplier<List<GroupView>> groups) {
         this.groups = groups;
     }
 
-    /** Adds the metrics of checkpoints to a registry. */
+    /** Registers the checkpoint and snapshot metrics. */
     public void register(Registrar registrar) {
-        counter(registrar, "grape_checkpoints_total", "Checkpoints that became durable.", CheckpointCounters::taken);
+        counter(registrar, "grape_checkpoints_total", "Checkpoints completed.", CheckpointCounters::taken);
         counter(
                 registrar,
                 "grape_checkpoints_failed_total",
@@ -29,19 +27,19 @@ public final class CheckpointMetrics {
                 CheckpointCounters::failed);
         registrar.gauge(
                 "grape_checkpoint_last_duration_seconds",
-                "From capture to durable, for the newest checkpoint; the longest of the groups.",
+                "Time from capture to durability of the latest checkpoint; maximum across groups.",
                 () -> greatest(CheckpointCounters::lastDurationNs) / NS_PER_S);
         registrar.gauge(
                 "grape_checkpoint_max_stall_seconds",
-                "Longest time that applying stood still for a checkpoint.",
+                "Longest pause in applying entries caused by a checkpoint.",
                 () -> greatest(CheckpointCounters::maxStallNs) / NS_PER_S);
         registrar.gauge(
                 "grape_checkpoint_age_seconds",
-                "Since the newest checkpoint became durable; the oldest of the groups, 0 without any.",
+                "Time since the latest checkpoint completed, or 0 if there is none; maximum across groups.",
                 () -> greatest(counters -> counters.ageNs(SystemNanoClock.INSTANCE.nanoTime())) / NS_PER_S);
         registrar.level(
                 "grape_checkpoint_entries_behind",
-                "Applied entries that no checkpoint holds: what a start would replay; the most of the groups.",
+                "Entries applied since the latest checkpoint, which a restart would replay; maximum across groups.",
                 this::entriesBehind);
         registerSnapshots(registrar);
     }
@@ -50,52 +48,52 @@ public final class CheckpointMetrics {
         counter(
                 registrar,
                 "grape_snapshots_installed_total",
-                "Snapshots that took the place of the state.",
+                "Snapshots installed.",
                 CheckpointCounters::installed);
         counter(
                 registrar,
                 "grape_snapshot_received_bytes_total",
-                "Bytes of snapshots that arrived whole.",
+                "Snapshot bytes received intact.",
                 CheckpointCounters::receivedBytes);
         counter(
                 registrar,
                 "grape_snapshot_sent_bytes_total",
-                "Bytes of snapshots sent to followers.",
+                "Snapshot bytes sent to followers.",
                 CheckpointCounters::sentBytes);
         counter(
                 registrar,
                 "grape_snapshot_skipped_bytes_total",
-                "Bytes of snapshots that were here already.",
+                "Snapshot bytes skipped because they were already present locally.",
                 CheckpointCounters::skippedBytes);
         counter(
                 registrar,
                 "grape_snapshot_rejected_blocks_total",
-                "Blocks that arrived with a wrong checksum.",
+                "Snapshot blocks rejected because of a checksum mismatch.",
                 CheckpointCounters::rejectedBlocks);
         counter(
                 registrar,
                 "grape_snapshot_throttled_total",
-                "Chunks that waited for the limit on the rate.",
+                "Snapshot chunks delayed by the rate limit.",
                 CheckpointCounters::throttled);
         level(
                 registrar,
                 "grape_snapshot_incoming_bytes",
-                "Bytes held of snapshots that are arriving.",
+                "Bytes stored so far for incoming snapshots.",
                 CheckpointCounters::incomingBytes);
         level(
                 registrar,
                 "grape_snapshot_incoming_total_bytes",
-                "Bytes that those snapshots have in all; 0 when none is arriving.",
+                "Total size of incoming snapshots, or 0 if there are none.",
                 CheckpointCounters::incomingTotalBytes);
         level(
                 registrar,
                 "grape_snapshot_streams",
-                "Followers that are being sent a snapshot; checkpoint.send-streams is the most.",
+                "Outgoing snapshot transfers in progress; limited by checkpoint.send-streams.",
                 CheckpointCounters::sending);
         level(
                 registrar,
                 "grape_groups_under_repair",
-                "Replicas here that lost something to damage and get it from their peers: they do not vote until then.",
+                "Local replicas that are recovering corrupt data from peers and cannot vote until repaired.",
                 counters -> counters.isUnderRepair() ? 1 : 0);
     }
 

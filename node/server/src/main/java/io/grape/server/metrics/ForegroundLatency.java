@@ -3,9 +3,7 @@ package io.grape.server.metrics;
 import io.grape.cluster.monitor.RequestLatency;
 import org.HdrHistogram.Histogram;
 
-/**
- * What requests of clients took between two looks. One thread.
- */
+/** Measures the latency of successful client requests over a sampling interval. Not thread-safe. */
 public final class ForegroundLatency implements RequestLatency {
     private static final double P99 = 99;
 
@@ -14,7 +12,7 @@ public final class ForegroundLatency implements RequestLatency {
     private Histogram total = LatencyRecorder.newHistogram();
     private Histogram interval = LatencyRecorder.newHistogram();
 
-    /** @param requests of the node */
+    /** @param requests the node's request metrics */
     public ForegroundLatency(RequestMetrics requests) {
         this.requests = requests;
     }

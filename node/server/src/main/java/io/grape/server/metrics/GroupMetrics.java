@@ -5,11 +5,12 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Consensus of the groups on this node. Each of the first {@link #MAX_LABELLED} groups has series of its own; on a node
- * with more, there is one series for all, {@code group="all"}, which holds the greatest lag and the sum of what is counted.
+ * Raft metrics of the local groups. Each group has its own series unless there are more than {@link #MAX_LABELLED}.
+ * In that case a single {@code group="all"} series reports the sum of the point counts and the maximum of other
+ * values.
  */
 public final class GroupMetrics {
-    /** Most groups with series of their own. */
+    /** Maximum number of groups for which per-group series are exported. */
     public static final int MAX_LABELLED = 64;
 
     private static final String GROUP = "group";
@@ -17,16 +18,14 @@ public final class GroupMetrics {
 
     private final Supplier<List<GroupView>> groups;
 
-    /**
-     * @param groups of this node; any thread
-     */
+    /** @param groups supplies the local groups; must be thread-safe */
     public GroupMetrics(Supplier<List<GroupView>> groups) {
         this.groups = groups;
     }
 
-    /** Adds the metrics of groups to a registry. */
+    /** Registers the group metrics. */
     public void register(Registrar registrar) {
-        registrar.gauges("grape_groups", "Groups with a replica here, by what this node is in them.", "role", sink -> {
+        registrar.gauges("grape_groups", "Groups with a local replica, by this node's role.", "role", sink -> {
             List<GroupView> all = groups.get();
             long leading =
                     all.stream().filter(group -> group.status().isLeader()).count();
@@ -43,47 +42,46 @@ public final class GroupMetrics {
         greatest(
                 registrar,
                 "grape_raft_last_index",
-                "Last entry of the log here.",
+                "Index of the last entry in the local log.",
                 group -> group.status().lastIndex());
         greatest(
                 registrar,
                 "grape_raft_commit_index",
-                "Last entry known here to be committed.",
+                "Commit index of the local replica.",
                 group -> group.status().commitIndex());
         greatest(
                 registrar,
                 "grape_raft_applied_index",
-                "Last entry applied here.",
+                "Applied index of the local replica.",
                 group -> group.appliedIndex().getAsLong());
         greatest(
                 registrar,
                 "grape_apply_lag_entries",
-                "Committed entries that are not applied here.",
+                "Committed entries not yet applied locally.",
                 GroupView::applyLag);
         greatest(
                 registrar,
                 "grape_durable_lag_entries",
-                "Entries of the log here that are not durable by the sync policy.",
+                "Local log entries not yet durable under the sync policy.",
                 GroupView::durableLag);
         greatest(
                 registrar,
                 "grape_raft_commit_conflicts",
-                "Times that a leader contradicted what is committed here. The replica takes nothing from it; anything but 0 is a disk that lost"
-                        + " what it had forced, or was put back to an older state, or a defect.",
+                "Leader messages rejected for conflicting with locally committed entries. A nonzero value" + " indicates a disk that lost synced data or was rolled back, or a bug.",
                 group -> group.status().commitConflicts());
-        registrar.gauges("grape_points", "Live points of all collections, in this replica.", GROUP, sink -> {
+        registrar.gauges("grape_points", "Live points in the local replica, across all collections.", GROUP, sink -> {
             put(sink, group -> group.state().catalog().points(), true);
         });
         registrar.level(
                 "grape_collections",
-                "Collections known here.",
+                "Collections in the local catalog.",
                 () -> groups.get().stream()
                         .mapToInt(group -> group.state().catalog().size())
                         .max()
                         .orElse(0));
         registrar.level(
                 "grape_clients",
-                "Clients whose writes are remembered, for exactly-once.",
+                "Clients tracked for write deduplication, summed across groups.",
                 () -> groups.get().stream()
                         .mapToInt(group -> group.state().clientCount())
                         .sum());

@@ -1,25 +1,25 @@
 package io.grape.server.metrics;
 
-/** How far a group is, as far as its progress is timed. Any thread. */
+/** The Raft state of a local replica that {@link ProgressTimer} reads. Implementations must be thread-safe. */
 interface GroupProgress {
-    /** Returns the group's number. */
+    /** Returns the group id. */
     int groupId();
 
-    /** Tells whether this node leads the group. */
+    /** Returns whether this node is the group's leader. */
     boolean isLeader();
 
-    /** Returns the leader as known here, or -1. */
+    /** Returns the leader's node id, or -1 if it is unknown. */
     int leaderNodeId();
 
     /** Returns the current term. */
     long term();
 
-    /** Returns the last entry of the log here. */
+    /** Returns the index of the last entry in the local log. */
     long lastIndex();
 
-    /** Returns the last entry known here to be committed. */
+    /** Returns the local commit index. */
     long commitIndex();
 
-    /** Returns the last entry applied here. */
+    /** Returns the local applied index. */
     long applied();
 }

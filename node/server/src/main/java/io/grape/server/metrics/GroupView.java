@@ -6,13 +6,13 @@ import io.grape.store.state.StateMachine;
 import java.util.function.LongSupplier;
 
 /**
- * What metrics and pages may know of a group that this node has a replica of. Any thread.
+ * A view of a local replica for metrics and status pages. Readable from any thread.
  *
- * @param groupId      number of the group
- * @param status       consensus state
- * @param appliedIndex last entry applied here
- * @param state        collections and points
- * @param checkpoints  what became of its checkpoints
+ * @param groupId group id
+ * @param status Raft state
+ * @param appliedIndex supplies the last applied index
+ * @param state the replica's state machine
+ * @param checkpoints checkpoint and snapshot counters
  */
 public record GroupView(
         int groupId, GroupStatus status, LongSupplier appliedIndex, StateMachine state, CheckpointCounters checkpoints)
@@ -47,17 +47,17 @@ public record GroupView(
         return appliedIndex.getAsLong();
     }
 
-    /** Returns committed entries that are not applied here yet. */
+    /** Returns the number of committed entries not yet applied. */
     public long applyLag() {
         return Math.max(0, status.commitIndex() - appliedIndex.getAsLong());
     }
 
-    /** Returns entries of the log here that are not durable by the sync policy yet. */
+    /** Returns the number of log entries not yet durable under the sync policy. */
     public long durableLag() {
         return Math.max(0, status.lastIndex() - status.durableIndex());
     }
 
-    /** Returns whether a leader of the group is known here. */
+    /** Returns whether the group has a known leader. */
     public boolean hasLeader() {
         return status.leaderNodeId() >= 0;
     }

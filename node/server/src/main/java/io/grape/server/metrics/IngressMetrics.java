@@ -3,18 +3,18 @@ package io.grape.server.metrics;
 import java.util.function.LongSupplier;
 
 /**
- * What came to a node and was not a good request, and who is connected.
+ * Metrics for client sessions and rejected inbound traffic.
  *
- * @param sessions        open sessions
- * @param refusedSessions connects that did not become sessions
- * @param failedAuthentications connects without good credentials
- * @param unknownSessions frames of sessions that are not open here
- * @param malformed       frames that could not be decoded
- * @param ringFull        frames of peers that found the pipeline's ring full
- * @param oversized       messages that were longer than the node takes
- * @param unauthenticatedPeers messages on the streams of peers whose senders had shown nothing
- * @param refusedProofs   proofs of peers that did not hold
- * @param lookups              how requests for points found their way
+ * @param sessions open sessions
+ * @param refusedSessions rejected connection attempts
+ * @param failedAuthentications connection attempts with invalid credentials
+ * @param unknownSessions frames for unknown sessions
+ * @param malformed frames that could not be decoded
+ * @param ringFull peer frames deferred because the pipeline's ring was full
+ * @param oversized messages that exceeded the maximum length
+ * @param unauthenticatedPeers messages from unauthenticated peers
+ * @param refusedProofs failed peer authentication attempts
+ * @param lookups routing outcomes of sharded requests
  */
 public record IngressMetrics(
         LongSupplier sessions,
@@ -27,23 +27,23 @@ public record IngressMetrics(
         LongSupplier unauthenticatedPeers,
         LongSupplier refusedProofs,
         Lookups lookups) {
-    /** Adds these metrics to a registry. */
+    /** Registers the ingress metrics. */
     public void register(Registrar registrar) {
-        registrar.level("grape_sessions", "Open sessions of clients.", sessions);
-        registrar.counter("grape_sessions_refused_total", "Connects that did not become sessions.", refusedSessions);
+        registrar.level("grape_sessions", "Open client sessions.", sessions);
+        registrar.counter("grape_sessions_rejected_total", "Client connection attempts rejected because a session could not be opened.", refusedSessions);
         registrar.counter(
-                "grape_authentication_failures_total", "Connects without good credentials.", failedAuthentications);
+                "grape_authentication_failures_total", "Client connection attempts with missing or invalid credentials.", failedAuthentications);
         registrar.counter(
-                "grape_unknown_session_frames_total", "Frames for sessions that are not open here.", unknownSessions);
+                "grape_unknown_session_frames_total", "Frames received for unknown sessions.", unknownSessions);
         registrar.counter("grape_malformed_frames_total", "Frames that could not be decoded.", malformed);
         registrar.counter(
-                "grape_inbound_ring_full_total", "Frames of peers that found the pipeline's ring full.", ringFull);
-        registrar.counter("grape_oversized_messages_total", "Messages longer than this node takes.", oversized);
+                "grape_inbound_ring_full_total", "Times a peer frame was deferred because the pipeline's ring was full.", ringFull);
+        registrar.counter("grape_oversized_messages_total", "Messages that exceeded the maximum length.", oversized);
         registrar.counter(
                 "grape_peer_unauthenticated_total",
-                "Messages of other nodes whose senders have not shown that they know the cluster's secret.",
+                "Messages from peers that have not authenticated with the cluster secret.",
                 unauthenticatedPeers);
-        registrar.counter("grape_peer_proofs_refused_total", "Proofs of other nodes that did not hold.", refusedProofs);
+        registrar.counter("grape_peer_auth_failures_total", "Failed peer authentication attempts.", refusedProofs);
         lookups.register(registrar);
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** The journals of a node, and the pipelines that write them. */
+/** Metrics for the node's journals and the Raft pipelines that write them. */
 public final class JournalMetrics {
     private static final String PIPELINE = "pipeline";
 
@@ -14,24 +14,24 @@ public final class JournalMetrics {
     private final String syncPolicy;
 
     /**
-     * @param journals   one for each pipeline
-     * @param syncPolicy when a write counts as durable
+     * @param journals one view per pipeline
+     * @param syncPolicy name of the active sync policy
      */
     public JournalMetrics(List<JournalView> journals, String syncPolicy) {
         this.journals = List.copyOf(journals);
         this.syncPolicy = syncPolicy;
     }
 
-    /** Adds the metrics of journals to a registry. */
+    /** Registers the journal and pipeline metrics. */
     public void register(Registrar registrar) {
         registrar.gauges(
                 "grape_sync_policy",
-                "1 for the policy in force: when a write counts as durable.",
+                "Always 1; the label gives the active sync policy.",
                 "policy",
                 sink -> sink.put(syncPolicy, 1));
         registrar.latencies(
                 "grape_journal_sync_seconds",
-                "Forces of the journal to disk.",
+                "Journal fsync latency.",
                 List.of(PIPELINE),
                 () -> journals.stream()
                         .map(view -> new Labelled(label(view), view.forces()))
@@ -39,38 +39,38 @@ public final class JournalMetrics {
         counter(
                 registrar,
                 "grape_journal_batches_total",
-                "Batches written.",
+                "Batches written to the journal.",
                 view -> view.journal().batches());
         counter(
                 registrar,
                 "grape_journal_written_bytes_total",
-                "Bytes of those batches.",
+                "Bytes written to the journal.",
                 view -> view.journal().writtenBytes());
         counter(
                 registrar,
                 "grape_journal_moved_bytes_total",
-                "Bytes of live entries copied forward.",
+                "Bytes of live entries relocated from old journal segments.",
                 view -> view.journal().movedBytes());
         counter(
                 registrar,
                 "grape_journal_recycled_segments_total",
-                "Segments given back.",
+                "Journal segments recycled.",
                 view -> view.journal().recycledSegments());
-        gauge(registrar, "grape_journal_segments", "Segments in use.", view ->
+        gauge(registrar, "grape_journal_segments", "Journal segments in use.", view ->
                 (double) view.journal().segments());
-        gauge(registrar, "grape_journal_bytes", "Bytes of the segments in use.", view ->
+        gauge(registrar, "grape_journal_bytes", "Total size of the journal segments in use.", view ->
                 (double) view.journal().journalBytes());
-        gauge(registrar, "grape_journal_live_bytes", "Bytes of entries that some log still needs.", view ->
+        gauge(registrar, "grape_journal_live_bytes", "Bytes of journal entries still needed by a Raft log.", view ->
                 (double) view.journal().liveBytes());
         gauge(
                 registrar,
                 "grape_journal_space_amplification_ratio",
-                "Bytes of segments for one byte that some log needs.",
+                "Ratio of segment bytes to live bytes.",
                 view -> view.journal().spaceAmplification());
         gauge(
                 registrar,
                 "grape_journal_write_amplification_ratio",
-                "Bytes written for one byte that a group staged.",
+                "Ratio of bytes written to bytes appended by groups.",
                 view -> view.journal().writeAmplification());
         registerPipelines(registrar);
     }
@@ -79,37 +79,37 @@ public final class JournalMetrics {
         counter(
                 registrar,
                 "grape_proposals_total",
-                "Writes that became entries here.",
+                "Proposals appended to the log on this node.",
                 view -> view.pipeline().proposals());
         counter(
                 registrar,
-                "grape_proposals_refused_total",
-                "Writes that consensus refused.",
+                "grape_proposals_rejected_total",
+                "Proposals rejected by the Raft layer.",
                 view -> view.pipeline().refusedProposals());
         counter(
                 registrar,
-                "grape_reads_refused_total",
-                "Reads that consensus refused.",
+                "grape_reads_rejected_total",
+                "Reads rejected by the Raft layer.",
                 view -> view.pipeline().refusedReads());
         counter(
                 registrar,
-                "grape_peer_unsent_total",
-                "Messages that a peer's stream did not take; Raft sends again.",
+                "grape_peer_send_failures_total",
+                "Messages that could not be sent to a peer; Raft retransmits them.",
                 view -> view.pipeline().unsent());
         counter(
                 registrar,
-                "grape_leaders_stopped_total",
-                "Times that a leading node was given up before the election timeout, because its port was closed.",
+                "grape_raft_fast_failovers_total",
+                "Leader failures detected from a closed port before the election timeout.",
                 view -> view.pipeline().stoppedLeaders());
         counter(
                 registrar,
                 "grape_peer_unknown_group_total",
-                "Messages of peers for a group that is not here.",
+                "Peer messages for a group that this node does not host.",
                 view -> view.pipeline().unknownGroups());
         counter(
                 registrar,
                 "grape_peer_malformed_total",
-                "Frames of peers that could not be read.",
+                "Peer frames that could not be decoded.",
                 view -> view.pipeline().malformedFrames());
     }
 

@@ -4,11 +4,11 @@ import io.grape.raft.journal.JournalCounters;
 import io.grape.raft.pipeline.PipelineCounters;
 
 /**
- * What metrics may know of a pipeline and its journal. Any thread.
+ * A view of a pipeline and its journal for metrics. Readable from any thread.
  *
- * @param pipelineId number of the pipeline on this node
- * @param journal    counters of its journal
- * @param pipeline   counters of its consensus agent
- * @param forces     how long its forces took
+ * @param pipelineId index of the pipeline on this node
+ * @param journal journal counters
+ * @param pipeline consensus agent counters
+ * @param forces journal sync latencies
  */
 public record JournalView(int pipelineId, JournalCounters journal, PipelineCounters pipeline, LatencyRecorder forces) {}

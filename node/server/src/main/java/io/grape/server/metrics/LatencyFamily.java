@@ -17,9 +17,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
 /**
- * A Prometheus histogram in seconds over {@link LatencyRecorder}s; recorders with equal labels are added up.
+ * Exports {@link LatencyRecorder}s as a Prometheus histogram in seconds. Recorders with equal labels are merged.
  *
- * <p>Each bucket's bound is exact to two significant digits, as the recorders are. Threads: those of scrapes, one after the other.
+ * <p>Bucket bounds are accurate to the recorders' two significant digits. Thread-safe.
  */
 final class LatencyFamily implements Collector {
     private static final double NS_PER_S = 1e9;
@@ -49,10 +49,10 @@ final class LatencyFamily implements Collector {
     private final Histogram read = LatencyRecorder.newHistogram();
 
     /**
-     * A recorder and what it stands for.
+     * A recorder and the series that it contributes to.
      *
-     * @param labels   of the series it is a part of
-     * @param recorder read by the scrape
+     * @param labels labels of the series
+     * @param recorder source of the samples
      */
     record Labelled(Labels labels, LatencyRecorder recorder) {}
 

@@ -6,10 +6,10 @@ import org.HdrHistogram.SingleWriterRecorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Durations of one kind, as seen by one thread.
+ * A cumulative latency histogram with a single writer.
  *
- * <p>Threads: one writer, which never waits and allocates nothing; readers share a lock that the writer does not know.
- * Two significant digits, 1 us to 64 s; what is outside counts as the nearest end, and the sum stays exact.
+ * <p>Recording is wait-free and does not allocate; readers synchronize only with each other. The histogram covers 1
+ * us to 64 s with two significant digits. Values outside that range are clamped, but the sum stays exact.
  */
 public final class LatencyRecorder {
     static final long LOWEST_NS = 1_000;
@@ -25,23 +25,23 @@ public final class LatencyRecorder {
         return new Histogram(LOWEST_NS, HIGHEST_NS, DIGITS);
     }
 
-    /** Notes one duration, nanoseconds. The owning thread. */
+    /** Records a duration. Writer thread only. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void record(long durationNs) {
         long known = Math.max(0, durationNs);
         recorder.recordValue(Math.min(known, HIGHEST_NS));
         sumNs += known;
     }
 
-    /** Adds all that was ever noted to a histogram. Any thread. */
+    /** Adds all samples recorded so far to a histogram. Thread-safe. */
     synchronized void addTo(Histogram sum) {
         interval = recorder.getIntervalHistogram(interval);
         total.add(interval);
         sum.add(total);
     }
 
-    /** Returns the sum of all durations, nanoseconds. Any thread. */
+    /** Returns the sum of all recorded durations. Thread-safe. */
     long sumNs() {
         return sumNs;
     }

@@ -4,8 +4,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 
 /**
- * How requests for points found their way, as this node's shard table and groups said when they arrived. Thread: the inbound agent's
- * counts, any reads.
+ * Counts the routing outcomes of sharded requests at ingress. Written by the ingress thread and readable from any
+ * thread.
  */
 public final class Lookups {
     private volatile long here;
@@ -14,12 +14,12 @@ public final class Lookups {
     private volatile long migrating;
 
     /**
-     * Counts a request for points.
+     * Records the outcome of a sharded request.
      *
-     * @param code that it met at the door; what has nothing to do with its way is not counted
+     * @param code the dispatch result; errors unrelated to routing are ignored
      */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void count(ErrorCode code) {
         switch (code) {
             case OK -> here++;
@@ -30,17 +30,15 @@ public final class Lookups {
         }
     }
 
-    /** Adds the metric to a registry. */
+    /** Registers the routing metric. */
     void register(Registrar registrar) {
         registrar.counters(
-                "grape_lookups_total",
-                "Requests for points by what the shard table and the groups of this node said when they arrived: here, elsewhere"
-                        + " (another node leads or holds the group), not_owner (the sender's table is not the newest), migrating"
-                        + " (the shard is sealed).",
+                "grape_shard_lookups_total",
+                "Sharded requests by routing result: local, not_leader (another node leads or hosts the" + " group), not_owner (the client's shard table is stale) or migrating (the shard is sealed).",
                 "result",
                 sink -> {
-                    sink.put("here", (double) here);
-                    sink.put("elsewhere", (double) elsewhere);
+                    sink.put("local", (double) here);
+                    sink.put("not_leader", (double) elsewhere);
                     sink.put("not_owner", (double) notOwner);
                     sink.put("migrating", (double) migrating);
                 });

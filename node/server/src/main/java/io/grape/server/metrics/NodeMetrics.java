@@ -4,24 +4,24 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who the node is and whether it is ready.
+ * Node identity and readiness metrics.
  *
- * @param nodeId  this node
- * @param version of Grape
- * @param isReady whether it may be sent requests
+ * @param nodeId local node id
+ * @param version Grape version
+ * @param isReady whether the node is ready to serve requests
  */
 public record NodeMetrics(int nodeId, String version, BooleanSupplier isReady) {
-    /** Adds these metrics to a registry. */
+    /** Registers the node metrics. */
     public void register(Registrar registrar) {
         registrar.info(
                 "grape_node_info",
-                "1, with the node's number and the version of Grape.",
+                "Always 1; the labels give the node id and Grape version.",
                 List.of("node", "version"),
                 Integer.toString(nodeId),
                 version);
         registrar.gauge(
                 "grape_ready",
-                "1 if the node may be sent requests, as /readyz says, else 0.",
+                "1 if /readyz reports the node as ready, otherwise 0.",
                 () -> isReady.getAsBoolean() ? 1 : 0);
     }
 }

@@ -9,12 +9,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Times how long entries take from the log to commit and on to the state machine, and counts changes of leader.
+ * Samples commit and apply latency, and counts leadership changes.
  *
- * <p>Once a turn, after the consensus agent, it looks at the groups which that has visited and at those that apply: the newest entry of a turn is marked with the time, and
- * the mark is taken off when the commit and then the applied index have passed it. So each figure is exact to one turn of
- * the pipeline, and one entry of each turn is timed. Only a leader's entries are, because only a leader knows when an entry
- * began. Thread: the pipeline's. Allocates nothing.
+ * <p>Runs after the consensus agent in each duty cycle, and polls the groups that the agent visited or that are still
+ * applying. The newest entry of a cycle is timestamped, and its latency is recorded when the commit index and then
+ * the applied index reach it. The resolution is therefore one duty cycle. Only leaders take samples, because a
+ * follower cannot observe when an entry was proposed.
+ *
+ * <p>Confined to the pipeline thread. Does not allocate.
  */
 public final class ProgressTimer implements Agent {
     private static final int MARKS = 256;
@@ -29,14 +31,14 @@ public final class ProgressTimer implements Agent {
     private volatile long leaderChanges;
     private volatile long termChanges;
 
-    /** Hears of changes of leadership. Called on the pipeline's thread; must not block. */
+    /** Receives leadership changes. Called on the pipeline thread; must not block. */
     @FunctionalInterface
     public interface Listener {
-        /** A group has another leader, or none (-1), or another term. */
+        /** Called when a group's leader or term changes. {@code leaderNodeId} is -1 if there is no leader. */
         void onLeadership(int groupId, long term, int leaderNodeId, boolean isHere);
     }
 
-    /** A group, its marks in a ring, and what was last seen of it. */
+    /** A group's ring of pending samples and its last observed leadership state. */
     private static final class Source {
         private final GroupProgress group;
         private final long[] indexes = new long[MARKS];
@@ -56,10 +58,10 @@ public final class ProgressTimer implements Agent {
     private final Listener listener;
 
     /**
-     * @param groups   of the pipeline
-     * @param visited  those that may have changed, by their place in the list
-     * @param clock    monotonic
-     * @param listener told of leaders
+     * @param groups the pipeline's groups
+     * @param visited indexes into {@code groups} of those that may have changed
+     * @param clock monotonic clock
+     * @param listener notified of leadership changes
      */
     public ProgressTimer(List<? extends GroupProgress> groups, ReadySlots visited, NanoClock clock, Listener listener) {
         this.sources = groups.stream().map(Source::new).toArray(Source[]::new);
@@ -68,25 +70,25 @@ public final class ProgressTimer implements Agent {
         this.listener = listener;
     }
 
-    /** Adds what is timed and counted here to a registry. */
+    /** Registers the latency and leadership metrics. */
     public void register(Registrar registrar) {
         registrar.latencies(
                 "grape_commit_seconds",
-                "From an entry's arrival in the leader's log to its commit; one entry a turn of the pipeline.",
+                "Time from append to commit on the leader, sampled once per duty cycle.",
                 List.of(),
                 () -> List.of(new Labelled(Labels.EMPTY, commits)));
         registrar.latencies(
                 "grape_apply_seconds",
-                "From an entry's arrival in the leader's log to its application there; one entry a turn.",
+                "Time from append to apply on the leader, sampled once per duty cycle.",
                 List.of(),
                 () -> List.of(new Labelled(Labels.EMPTY, applies)));
-        registrar.counter("grape_raft_elections_won_total", "Elections that this node won.", () -> elected);
+        registrar.counter("grape_raft_elections_won_total", "Elections won by this node.", () -> elected);
         registrar.counter(
                 "grape_raft_leader_changes_total",
-                "Changes of the leader as seen here, to another node or to none, over all groups.",
+                "Leader changes observed across all groups, including loss of the leader.",
                 () -> leaderChanges);
         registrar.counter(
-                "grape_raft_term_changes_total", "New terms as seen here, over all groups.", () -> termChanges);
+                "grape_raft_term_changes_total", "Term changes observed across all groups.", () -> termChanges);
     }
 
     @Override
@@ -96,7 +98,7 @@ public final class ProgressTimer implements Agent {
         for (int slot = visited.takeFrom(0); slot != ReadySlots.NONE; slot = visited.takeFrom(slot + 1)) {
             Source source = sources[slot];
             look(source, nowNs);
-            // Another thread applies, which is no visit.
+            // Poll again: progress on the apply thread does not mark the group as visited.
             if (source.done < source.committed) {
                 visited.add(slot);
             }
@@ -143,8 +145,8 @@ public final class ProgressTimer implements Agent {
         return (int) (mark & (MARKS - 1));
     }
 
-    /** What was marked in another term may never be committed as it was; the entries that are there now are not new. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    /** Discards pending samples, whose entries may be overwritten, and excludes existing entries from sampling. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void onLeadership(Source source, boolean leads, long term, int leaderNodeId) {
         if (leads && !source.leads) {
             elected++;

@@ -4,7 +4,10 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** A figure that takes long to work out and that several metrics of one scrape show: it is worked out once for all of them. Any thread. */
+/**
+ * Caches an expensive value for a limited time, so that the metrics of one scrape share a single computation.
+ * Thread-safe.
+ */
 final class Recent<T> implements Supplier<T> {
     private final Supplier<T> source;
     private final long longestAgeNs;
@@ -13,9 +16,9 @@ final class Recent<T> implements Supplier<T> {
     private long takenNs;
 
     /**
-     * @param source       works it out
-     * @param longestAgeNs after which it is worked out again, when somebody asks
-     * @param clock        monotonic
+     * @param source computes the value
+     * @param longestAgeNs age at which the next access recomputes the value
+     * @param clock monotonic clock
      */
     Recent(Supplier<T> source, long longestAgeNs, NanoClock clock) {
         this.source = source;

@@ -13,37 +13,35 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Adds metrics to a registry: each with a name, a sentence, and a function that a scrape calls. Thread: the one that puts
- * the node together.
+ * Registers Prometheus metrics whose values are read through callbacks at scrape time. Used during node startup; not
+ * thread-safe.
  */
 public final class Registrar {
     private final PrometheusRegistry registry;
     private final List<Described> described = new ArrayList<>();
 
     /**
-     * A metric in words, for the page that lists them.
+     * Describes a metric for the generated reference documentation.
      *
-     * @param name   as Prometheus shows it
-     * @param type   counter, gauge, histogram or info
-     * @param labels of its series
-     * @param help   what it counts or measures
+     * @param name exported metric name
+     * @param type counter, gauge, histogram or info
+     * @param labels label names
+     * @param help help text
      */
     public record Described(String name, String type, List<String> labels, String help) {}
 
-    /** Hands a labelled value to the scrape. */
+    /** Receives labelled values during a scrape. */
     @FunctionalInterface
     interface Sink {
         void put(String label, double value);
     }
 
-    /**
-     * @param registry that a scrape reads
-     */
+    /** @param registry the registry to add metrics to */
     public Registrar(PrometheusRegistry registry) {
         this.registry = registry;
     }
 
-    /** Returns what was added, in that order. */
+    /** Returns the metrics in registration order. */
     List<Described> described() {
         return List.copyOf(described);
     }
@@ -76,7 +74,7 @@ public final class Registrar {
                 .register(registry);
     }
 
-    /** A gauge of whole numbers. */
+    /** Registers a gauge with an integer value. */
     void level(String name, String help, LongSupplier value) {
         gauge(name, help, () -> (double) value.getAsLong());
     }

@@ -9,8 +9,10 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one thread answered. Thread: one writer; a scrape reads values a little old. Allocates on the first answer to a
- * kind of request only.
+ * Records the counts and latencies of the responses sent by one thread.
+ *
+ * <p>Single writer; scrapes may read slightly stale values. Allocates only on the first response of each kind and
+ * outcome.
  */
 public final class ReplyRecorder {
     private static final int CODES = 256;
@@ -30,13 +32,13 @@ public final class ReplyRecorder {
         this.clock = clock;
     }
 
-    /** Notes an answer that is no refusal. */
+    /** Records a successful response. */
     @HotPath
     public void answered(long sessionId, long correlationId) {
         time(sessionId, correlationId, 0);
     }
 
-    /** Notes a refusal. */
+    /** Records an error response. */
     @HotPath
     public void refused(long sessionId, long correlationId, ErrorCode code) {
         int at = code.value() & (CODES - 1);
@@ -44,22 +46,22 @@ public final class ReplyRecorder {
         time(sessionId, correlationId, 1);
     }
 
-    /** Notes that a reply was taken by the client's stream. */
+    /** Records that the client's stream accepted a reply. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void sent(int length) {
         replies++;
         replyBytes += length;
     }
 
-    /** Notes that a reply was not taken. */
+    /** Records that a reply was dropped. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void notTaken() {
         dropped++;
     }
 
-    /** Returns replies that a client did not take. Any thread. */
+    /** Returns the number of dropped replies. Thread-safe. */
     public long dropped() {
         return dropped;
     }

@@ -12,10 +12,10 @@ import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Requests and their answers: how many, how long, and what they were refused with.
+ * Request counts, latencies and error codes.
  *
- * <p>{@link #arrived} is called by the inbound agent for each request; every thread that answers has a
- * {@link ReplyRecorder} of its own. A scrape adds them up.
+ * <p>The ingress thread calls {@link #arrived} for each request. Each responding thread has its own
+ * {@link ReplyRecorder}, and a scrape sums them.
  */
 public final class RequestMetrics {
     private static final int ARRIVALS = 4096;
@@ -27,9 +27,7 @@ public final class RequestMetrics {
     private volatile long requests;
     private volatile long requestBytes;
 
-    /**
-     * @param clock monotonic, nanoseconds; any thread
-     */
+    /** @param clock thread-safe monotonic clock */
     public RequestMetrics(NanoClock clock) {
         this(clock, ARRIVALS);
     }
@@ -39,14 +37,14 @@ public final class RequestMetrics {
         this.arrivals = new Arrivals(capacity);
     }
 
-    /** For a node that nobody asks: nothing is timed, and little memory is used. */
+    /** Returns a small instance that does not measure latency, for nodes that export no metrics. */
     public static RequestMetrics unseen() {
         return new RequestMetrics(() -> 0, ARRIVALS_UNSEEN);
     }
 
-    /** Notes a request. Thread: the inbound agent's. */
+    /** Records the arrival of a request. Ingress thread only. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void arrived(int templateId, long sessionId, long correlationId, int length, long nowNs) {
         requests++;
         requestBytes += length;
@@ -56,26 +54,26 @@ public final class RequestMetrics {
         }
     }
 
-    /** Returns a recorder for one thread that answers. */
+    /** Creates a recorder for one responding thread. */
     public ReplyRecorder newRecorder() {
         ReplyRecorder recorder = new ReplyRecorder(arrivals, clock);
         recorders.add(recorder);
         return recorder;
     }
 
-    /** Adds the metrics of requests to a registry. */
+    /** Registers the request metrics. */
     public void register(Registrar registrar) {
-        registrar.counter("grape_requests_total", "Requests of open sessions.", () -> requests);
-        registrar.counter("grape_request_bytes_total", "Bytes of those requests.", () -> requestBytes);
-        registrar.counter("grape_replies_total", "Replies offered to clients.", () -> sum(ReplyRecorder::replies));
-        registrar.counter("grape_reply_bytes_total", "Bytes of those replies.", () -> sum(ReplyRecorder::replyBytes));
+        registrar.counter("grape_requests_total", "Requests received on open sessions.", () -> requests);
+        registrar.counter("grape_request_bytes_total", "Request bytes received on open sessions.", () -> requestBytes);
+        registrar.counter("grape_replies_total", "Replies sent to clients.", () -> sum(ReplyRecorder::replies));
+        registrar.counter("grape_reply_bytes_total", "Reply bytes sent to clients.", () -> sum(ReplyRecorder::replyBytes));
         registrar.counter(
                 "grape_replies_dropped_total",
-                "Replies that a client did not take: it was too slow, or gone.",
+                "Replies dropped because the client was too slow or had disconnected.",
                 () -> sum(ReplyRecorder::dropped));
         registrar.counters(
-                "grape_refused_total",
-                "Requests answered with an error, by its code (docs/errors.md).",
+                "grape_request_errors_total",
+                "Error responses by error code.",
                 "code",
                 sink -> {
                     for (ErrorCode code : ErrorCode.values()) {
@@ -87,13 +85,12 @@ public final class RequestMetrics {
                 });
         registrar.latencies(
                 "grape_request_seconds",
-                "From the arrival of a request at this node to its answer, by kind (search, get, upsert, delete,"
-                        + " collection) and outcome (ok, refused). A sample when thousands are in flight.",
+                "Server-side request latency by kind (search, get, upsert, delete, collection) and" + " outcome (ok, error). Sampled when thousands of requests are in flight.",
                 List.of("kind", "outcome"),
                 this::latencies);
     }
 
-    /** Adds what all searches, gets and writes took that were not refused. */
+    /** Adds the latencies of all successful requests to a histogram. */
     void addAnswered(Histogram sum) {
         for (ReplyRecorder recorder : recorders) {
             for (RequestKind kind : RequestKind.ALL) {
@@ -112,7 +109,7 @@ public final class RequestMetrics {
                 for (boolean isRefused : new boolean[] {false, true}) {
                     LatencyRecorder latency = recorder.latency(kind, isRefused);
                     if (latency != null) {
-                        Labels labels = Labels.of("kind", kind.label(), "outcome", isRefused ? "refused" : "ok");
+                        Labels labels = Labels.of("kind", kind.label(), "outcome", isRefused ? "error" : "ok");
                         all.add(new Labelled(labels, latency));
                     }
                 }

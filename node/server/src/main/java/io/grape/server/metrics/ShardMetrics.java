@@ -11,28 +11,26 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** The shard table and hand-offs, as this node knows them. No shard is a label: see {@code /metrics/shards}. */
+/** Shard, migration and placement metrics. Shard ids are never labels; per-shard load is at {@code /metrics/shards}. */
 public final class ShardMetrics {
     private static final double NS_PER_S = 1e9;
-    /** To know it, a whole plan is made. */
+    /** The deviation is cached because computing it requires a full rebalance plan. */
     private static final long DEVIATION_AGE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final ShardView shards;
 
-    /**
-     * @param shards as known here
-     */
+    /** @param shards the local view of the shards */
     public ShardMetrics(ShardView shards) {
         this.shards = shards;
     }
 
-    /** Adds the metrics of shards to a registry. */
+    /** Registers the shard metrics. */
     public void register(Registrar registrar) {
         registrar.level(
                 "grape_table_epoch",
-                "Epoch of the newest shard table known here.",
+                "Epoch of the local shard table.",
                 () -> shards.table().epoch());
-        registrar.gauges("grape_shards", "Shards of the table by health.", "state", sink -> {
+        registrar.gauges("grape_shards", "Shards by health state.", "state", sink -> {
             Map<ShardHealth, Integer> counts = new EnumMap<>(ShardHealth.class);
             ShardTable table = shards.table();
             for (int shard = 0; shard < table.shardCount(); shard++) {
@@ -44,7 +42,7 @@ public final class ShardMetrics {
         });
         registrar.gauges(
                 "grape_shards_by_role",
-                "Shards of the table by what this node is in the group that owns them: leader, follower or none.",
+                "Shards by this node's role in the owning group: leader, follower or none.",
                 "role",
                 sink -> {
                     Map<Part, Integer> counts = new EnumMap<>(Part.class);
@@ -58,7 +56,7 @@ public final class ShardMetrics {
                 });
         registrar.gauges(
                 "grape_migrations",
-                "Hand-offs that this node knows of, by phase; closed ones by outcome.",
+                "Locally known shard migrations, by phase if running and by outcome if finished.",
                 "phase",
                 sink -> {
                     Map<String, Integer> counts = new TreeMap<>();
@@ -70,7 +68,7 @@ public final class ShardMetrics {
                 });
         registrar.level(
                 "grape_migration_bytes",
-                "Bytes copied by the hand-offs that this node knows of.",
+                "Bytes copied by locally known shard migrations.",
                 () -> shards.migrations().stream().mapToLong(Migration::bytes).sum());
         registerHandoffs(registrar);
         registerBalance(registrar);
@@ -80,43 +78,43 @@ public final class ShardMetrics {
     private void registerPlaces(Registrar registrar) {
         registrar.gauges(
                 "grape_group_phases",
-                "Data groups by how far they are: forming, serving, retiring, parked or lost.",
+                "Data groups by lifecycle phase: forming, serving, retiring, parked or lost.",
                 "phase",
                 sink -> shards.places().phases().forEach((phase, count) -> sink.put(phase, (double) count)));
         registrar.level(
                 "grape_groups_moving",
-                "Data groups whose replicas do not stand where they should yet.",
+                "Data groups whose replicas have not reached their target placement.",
                 () -> shards.places().moving());
         registrar.level(
                 "grape_nodes_draining",
-                "Nodes whose replicas go elsewhere.",
+                "Nodes that are being drained.",
                 () -> shards.places().draining());
     }
 
     private void registerHandoffs(Registrar registrar) {
         registrar.counter(
                 "grape_migration_sent_bytes_total",
-                "Bytes of rows that this node has sent to the new owners of shards.",
+                "Row bytes sent by this node in shard migrations.",
                 shards::sentBytes);
         registrar.gauge(
                 "grape_migration_max_sealed_seconds",
-                "Longest time that writes to a shard waited for a hand-off, as this node saw it.",
+                "Longest observed time for which a migration blocked writes to a shard.",
                 () -> (double) shards.totals().maxSealedNs() / NS_PER_S);
         registrar.counter(
                 "grape_migration_seals_total",
-                "Shards that were sealed and went on, at their new owner or at the old one.",
+                "Completed write freezes (seals), whether the migration committed or aborted.",
                 () -> shards.totals().seals());
         registrar.gauge(
                 "grape_migration_sealed_seconds_sum",
-                "Time that writes to all of them waited, in sum.",
+                "Total time for which migrations blocked writes, summed across shards.",
                 () -> (double) shards.totals().sealedNs() / NS_PER_S);
         registrar.gauge(
                 "grape_migration_rate_bytes",
-                "Bytes of shards a second that this node may send, and take: less while clients wait longer than usual.",
+                "Migration rate limit in bytes per second in each direction; reduced when client latency rises.",
                 () -> shards.totals().throttle());
         registrar.counter(
                 "grape_migration_rate_halvings_total",
-                "How often that rate was halved because the p99 of requests was above 1.5 times its baseline.",
+                "Times the migration rate limit was halved because p99 latency exceeded 1.5 times its baseline.",
                 () -> shards.totals().halvings());
     }
 
@@ -125,11 +123,11 @@ public final class ShardMetrics {
                 new Recent<>(shards::deviation, DEVIATION_AGE_NS, SystemNanoClock.INSTANCE);
         registrar.level(
                 "grape_under_replicated_groups",
-                "Groups with a member that is not heard, as far as this node should hear it.",
+                "Groups with an unreachable member, among the peers that this node monitors.",
                 shards::underReplicated);
         registrar.gauges(
                 "grape_distribution_deviation",
-                "How far groups are from their shares of shards (count), and the busiest above its share (load); 0.1 is 10 %.",
+                "Relative deviation of groups from their target share of shards (count), and of the" + " busiest group from its share of load (load); 0.1 means 10%.",
                 "dimension",
                 sink -> {
                     sink.put("count", deviation.get().count());
@@ -137,15 +135,15 @@ public final class ShardMetrics {
                 });
         registrar.gauge(
                 "grape_distribution_load_bound",
-                "The load deviation that no placement of shards goes below.",
+                "Lower bound on the load deviation of any shard placement.",
                 () -> deviation.get().loadBound());
         registrar.counter(
                 "grape_digests_compared_total",
-                "Shards of replicas on this node that were compared with the leader's at the same entry.",
+                "Local shard digests compared with the leader's at the same log index.",
                 () -> shards.totals().digestsCompared());
         registrar.counter(
                 "grape_digest_mismatches_total",
-                "Of them, those whose rows were not the leader's: data is damaged, here or there.",
+                "Shard digests that differed from the leader's, which indicates corruption on either replica.",
                 () -> shards.totals().digestMismatches());
     }
 }

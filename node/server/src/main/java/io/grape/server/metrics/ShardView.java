@@ -8,42 +8,42 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What metrics and pages may know of shards on this node. Whoever owns the figures implements it; any thread. What a node
- * does not know yet is empty, and then neither metrics nor pages claim anything about it.
+ * The local view of shards, for metrics and status pages. Information that is not yet available is returned as empty.
+ * Implementations must be thread-safe.
  */
 public interface ShardView {
-    /** Returns the newest table known here. */
+    /** Returns the latest local shard table. */
     ShardTable table();
 
-    /** Returns how a shard is, as known here. */
+    /** Returns the health of a shard. */
     ShardHealth health(int shard);
 
-    /** Returns what this node is in a group. */
+    /** Returns this node's role in a group. */
     default Part part(int groupId) {
         return Part.NONE;
     }
 
-    /** What a node is in a group. */
+    /** A node's role in a group. */
     enum Part {
-        /** It leads. */
+        /** The node is the group's leader. */
         LEADER,
-        /** It holds a replica. */
+        /** The node hosts a replica but is not the leader. */
         FOLLOWER,
-        /** It holds none. */
+        /** The node hosts no replica. */
         NONE
     }
 
-    /** Returns how groups and replicas move with their nodes. */
+    /** Returns a summary of replica placement. */
     default Places places() {
         return Places.NONE;
     }
 
     /**
-     * Groups and nodes as group 0 has them here.
+     * Placement state according to the local metadata replica.
      *
-     * @param phases   number of data groups in each phase, as {@code GroupPhase} names them
-     * @param moving   groups whose replicas do not stand where they should
-     * @param draining nodes that are emptied
+     * @param phases number of data groups by {@code GroupPhase} name
+     * @param moving number of groups that have not reached their target placement
+     * @param draining number of nodes being drained
      */
     record Places(Map<String, Integer> phases, int moving, int draining) {
         static final Places NONE = new Places(Map.of(), 0, 0);
@@ -54,57 +54,57 @@ public interface ShardView {
         }
     }
 
-    /** Returns the busiest shards as far as this node has counted or heard, by CPU time, busiest first; empty while nothing is measured. */
+    /** Returns the busiest shards in descending order of CPU time, based on local measurements and peer reports. */
     default List<ShardLoad> busiest(int most) {
         return List.of();
     }
 
-    /** Returns how many groups lack a replica, as far as this node hears. */
+    /** Returns the number of groups known to have an unreachable replica. */
     default int underReplicated() {
         return 0;
     }
 
-    /** Returns how far the groups are from their shares; 0.1 is 10 %. */
+    /** Returns the groups' relative deviation from their target shares. */
     default Deviation deviation() {
         return Deviation.NONE;
     }
 
-    /** Returns what this node knows of hand-offs and comparisons as a whole. */
+    /** Returns migration and consistency check statistics. */
     default Totals totals() {
         return Totals.NONE;
     }
 
-    /** Returns the bytes of shards' rows that this node has sent to new owners since it started. */
+    /** Returns the row bytes that this node has sent in migrations since it started. */
     default long sentBytes() {
         return 0;
     }
 
-    /** Returns what is known of a shard's rows here, or null. */
+    /** Returns the size of a shard's local replica, or null if it is unknown. */
     default @Nullable Contents contents(int shard) {
         return null;
     }
 
     /**
-     * Deviations of the groups from their shares.
+     * Relative deviations from the groups' target shares; 0.1 means 10%.
      *
-     * @param count     of shards
-     * @param load      of the busiest above its share
-     * @param loadBound that no placement goes below
+     * @param count deviation in shard count
+     * @param load excess load of the busiest group
+     * @param loadBound lower bound on {@code load} for any placement
      */
     record Deviation(double count, double load, double loadBound) {
         static final Deviation NONE = new Deviation(0, 0, 0);
     }
 
     /**
-     * Sums since the node started.
+     * Statistics since the node started.
      *
-     * @param seals            shards that were sealed and went on
-     * @param sealedNs         for how long all writes to them waited
-     * @param maxSealedNs      the longest of these
-     * @param throttle         rate of chunks now, bytes a second and direction
-     * @param halvings         how often it was halved
-     * @param digestsCompared  shards that were compared with the leader's
-     * @param digestMismatches of them
+     * @param seals number of completed write freezes
+     * @param sealedNs total duration of the freezes
+     * @param maxSealedNs duration of the longest freeze
+     * @param throttle current migration rate limit, in bytes per second in each direction
+     * @param halvings number of times the rate limit was halved
+     * @param digestsCompared number of shard digests compared with the leader's
+     * @param digestMismatches number of digests that differed
      */
     record Totals(
             long seals,
@@ -118,35 +118,35 @@ public interface ShardView {
     }
 
     /**
-     * Of one shard, as of the last walk over its rows.
+     * The size of a shard at its last scan.
      *
-     * @param rows  live points
-     * @param bytes of their vectors and payloads
-     * @param index entry of the log that they are as of
+     * @param rows number of live points
+     * @param bytes total size of their vectors and payloads
+     * @param index log index at which the shard was scanned
      */
     record Contents(long rows, long bytes, long index) {}
 
-    /** Returns the migrations that this node knows of, newest first. */
+    /** Returns the locally known migrations, newest first. */
     default List<Migration> migrations() {
         return List.of();
     }
 
-    /** Returns what a shard works and holds as far as this node has counted or heard; the leader of group 0 hears of all nodes. */
+    /** Returns a shard's measured or reported load and size. The metadata leader receives reports from all nodes. */
     default ShardLoad load(int shard) {
         return ShardLoad.none(shard, table().groupOf(shard));
     }
 
     /**
-     * A hand-off of a shard.
+     * The status of a shard migration.
      *
-     * @param id          of the migration
-     * @param shard       that moves
-     * @param source      group that owned it when it began
-     * @param destination group that it goes to
-     * @param phase       how far it is
-     * @param outcome     {@code running}, {@code committed} or {@code aborted}
-     * @param bytes       copied so far
-     * @param sealedNs    for how long writes to the shard waited
+     * @param id migration id
+     * @param shard the migrating shard
+     * @param source source group id
+     * @param destination destination group id
+     * @param phase current phase
+     * @param outcome {@code running}, {@code committed} or {@code aborted}
+     * @param bytes bytes copied so far
+     * @param sealedNs time for which writes to the shard were blocked
      */
     record Migration(
             long id, int shard, int source, int destination, String phase, String outcome, long bytes, long sealedNs) {}

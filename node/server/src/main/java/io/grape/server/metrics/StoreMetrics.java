@@ -9,48 +9,48 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The vectors off the heap, over all groups and collections of the node. */
+/** Off-heap vector storage metrics, summed over all local groups and collections. */
 public final class StoreMetrics {
     private final Supplier<List<GroupView>> groups;
     private final NodeBudget budget;
 
     /**
-     * @param groups of this node; any thread
-     * @param budget of all stores
+     * @param groups supplies the local groups; must be thread-safe
+     * @param budget the budget shared by all stores
      */
     public StoreMetrics(Supplier<List<GroupView>> groups, NodeBudget budget) {
         this.groups = groups;
         this.budget = budget;
     }
 
-    /** Adds the metrics of stores to a registry. */
+    /** Registers the store metrics. */
     public void register(Registrar registrar) {
         registrar.level(
                 "grape_store_bytes",
-                "Off-heap bytes of vectors, payloads and id maps: mapped files.",
+                "Bytes of memory-mapped files that hold vectors, payloads and id maps.",
                 budget::usedBytes);
         registrar.level(
                 "grape_store_budget_bytes",
-                "Most bytes that all stores of the node may take: limits.node-budget-mib.",
+                "Maximum total size of the node's stores (limits.node-budget-mib).",
                 budget::limitBytes);
         registrar.level(
                 "grape_disk_free_bytes",
-                "Free bytes of the data directory's volume; points are refused before it comes to journal.min-free-mib.",
+                "Free space on the data volume. Upserts are rejected before it falls to journal.min-free-mib.",
                 budget.disk()::freeBytes);
         sum(
                 registrar,
-                "grape_index_tail_points",
-                "Points that searches compare one by one, because they are not linked into a graph yet.",
+                "grape_unindexed_points",
+                "Points not yet in a graph index, which searches must scan.",
                 MappedStore::unlinkedRows);
         sum(
                 registrar,
                 "grape_store_deleted_rows",
-                "Rows of deleted or replaced points that still take room.",
+                "Rows of deleted or overwritten points that await compaction.",
                 mapped -> mapped.points().stats().deletedRows());
         sum(
                 registrar,
                 "grape_store_segments",
-                "Segment files.",
+                "Vector store segment files.",
                 mapped -> mapped.points().stats().segments());
     }
 
@@ -74,7 +74,7 @@ public final class StoreMetrics {
             return figure.applyAsLong(mapped);
         } catch (VectorsException closed) {
             if (closed.reason() == Reason.STORE_CLOSED) {
-                // Dropped since the catalog was read.
+                // The collection was dropped after the catalog was read.
                 return 0;
             }
             throw closed;

@@ -1,16 +1,16 @@
 /**
- * What a node counts and times, and how a scrape reads it.
+ * Collects the node's metrics and exports them to Prometheus.
  *
  * <pre>
- *  hot threads                        scrape
- *  ReplyRecorder, LatencyRecorder --> *Metrics --> PrometheusRegistry
- *  (one writer each, no locks)        (reads what others wrote, under the registry's own lock)
+ * worker threads                     scrape thread
+ * ReplyRecorder, LatencyRecorder --> *Metrics --> PrometheusRegistry
+ * (single writer, lock-free)         (reads and aggregates)
  * </pre>
  *
- * <p>Hot threads write counters and histograms that belong to them alone and never wait for a scrape. The number of series
- * is bounded: labels are enums of ours, error codes, pipelines, and at most {@link io.grape.server.metrics.GroupMetrics#MAX_LABELLED}
- * groups; no client, collection or shard is ever a label. What is counted elsewhere is read through small views, so that
- * this package knows neither sessions nor threads.
+ * <p>Worker threads update their own counters and histograms and never wait for a scrape. Cardinality is bounded:
+ * label values are enum constants, error codes, pipeline ids and at most
+ * {@link io.grape.server.metrics.GroupMetrics#MAX_LABELLED} group ids, and never clients, collections or shards.
+ * Counters owned by other components are read through small view types.
  */
 @NullMarked
 package io.grape.server.metrics;

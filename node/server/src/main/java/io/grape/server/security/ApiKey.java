@@ -8,15 +8,15 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * A key of a client, as it is kept: its name, its role, and a salted SHA-256 of its secret.
+ * The stored form of an API key: its name, its role and a salted SHA-256 hash of its secret.
  *
- * <p>The secret is 256 random bits that we draw, not a password that people choose: there is nothing to guess, so one round of
- * a fast hash is as good as many of a slow one, and a flood of wrong keys costs microseconds each.
+ * <p>The secret is 256 random bits rather than a user-chosen password, so a slow password hash would add no security.
+ * A fast hash also makes invalid keys cheap to reject.
  *
- * @param name of the key; 1 to 32 of a-z, 0-9 and -
- * @param role what it lets a client do
- * @param salt of the hash
- * @param hash of salt and secret
+ * @param name 1 to 32 characters from a-z, 0-9 and -
+ * @param role the role that the key grants
+ * @param salt random salt
+ * @param hash hash of the salt and the secret
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ApiKey(String name, Role role, byte[] salt, byte[] hash) {
@@ -25,14 +25,14 @@ public record ApiKey(String name, Role role, byte[] salt, byte[] hash) {
     private static final int SALT_BYTES = 16;
 
     /**
-     * A key that was just made.
+     * A newly generated key.
      *
-     * @param text what the client is given; it is kept nowhere
-     * @param key  what is kept
+     * @param text the plaintext token for the client; never stored
+     * @param key the stored form
      */
     public record Made(String text, ApiKey key) {}
 
-    /** Makes a key. */
+    /** Generates a key with a random secret and salt. */
     public static Made make(String name, Role role, SecureRandom random) {
         byte[] secret = new byte[SECRET_BYTES];
         byte[] salt = new byte[SALT_BYTES];
@@ -43,18 +43,18 @@ public record ApiKey(String name, Role role, byte[] salt, byte[] hash) {
         return new Made(PREFIX + name + "_" + text, key);
     }
 
-    /** Returns whether a name can be a key's. */
+    /** Returns whether a string is a valid key name. */
     public static boolean isName(String name) {
         return name.matches("[a-z0-9-]{1,32}");
     }
 
-    /** Returns the name that a key's text says, or an empty one if it is no key. */
+    /** Returns the key name in a token, or an empty string if the token is malformed. */
     static String nameOf(String text) {
         int end = text.startsWith(PREFIX) ? text.indexOf('_', PREFIX.length()) : -1;
         return end < 0 ? "" : text.substring(PREFIX.length(), end);
     }
 
-    /** Returns whether this is the key with that text; takes as long for a wrong one as for the right one. */
+    /** Returns whether a token contains this key's secret. The hashes are compared in constant time. */
     boolean matches(String text) {
         String secret = text.substring(Math.min(text.length(), PREFIX.length() + name.length() + 1));
         return MessageDigest.isEqual(hash, hash(salt, secret));
@@ -66,7 +66,7 @@ public record ApiKey(String name, Role role, byte[] salt, byte[] hash) {
             digest.update(salt);
             return digest.digest(secret.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException ex) {
-            throw new IllegalStateException("every JDK has SHA-256", ex);
+            throw new IllegalStateException("SHA-256 is not available", ex);
         }
     }
 }

@@ -3,14 +3,14 @@ package io.grape.server.security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who a client is by the credentials of its connect. Thread: the inbound agent's, so it must not block; what it
- * knows may change on other threads.
+ * Authenticates clients by their credentials. Called on the ingress thread, so it must not block. The set of valid
+ * credentials may be updated by other threads.
  */
 public interface Authenticator {
-    /** Longest credentials that are looked at. */
+    /** Maximum length of credentials in bytes; longer ones are rejected. */
     int MAX_CREDENTIALS_LENGTH = 1024;
 
-    /** Lets everybody do everything. */
+    /** Disables authentication: every client has the admin role. */
     Authenticator NONE = new Authenticator() {
         @Override
         public Principal authenticate(byte[] credentials) {
@@ -28,13 +28,13 @@ public interface Authenticator {
         }
     };
 
-    /** Returns who sent these credentials, or null if they are not good. Takes as long for one answer as for the other. */
+    /** Returns the principal for the credentials, or null if they are invalid. Both cases must take the same time. */
     @Nullable
     Principal authenticate(byte[] credentials);
 
-    /** Returns whether somebody who was let in before would be let in again, in the same role. */
+    /** Returns whether a previously authenticated principal is still valid with the same role. */
     boolean isValid(Principal principal);
 
-    /** Returns a number that changes when {@link #isValid} may answer otherwise than before. */
+    /** Returns a counter that changes whenever the results of {@link #isValid} may have changed. */
     long generation();
 }

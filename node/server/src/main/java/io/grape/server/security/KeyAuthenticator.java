@@ -19,24 +19,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets in who has a key of a {@link KeyFile}.
+ * Authenticates clients against the API keys in a {@link KeyFile}.
  *
- * <p>The file is looked at once a second on a thread of its own; when it has changed, the new keys count, and sessions of keys
- * that are gone are closed by whoever owns them. A changed file that cannot be read leaves the keys as they were.
+ * <p>A background thread checks the file once per second and reloads it if it was modified. The session manager then
+ * closes the sessions of revoked keys. If a reload fails, the previous keys remain in effect. Thread-safe.
  */
 public final class KeyAuthenticator implements Authenticator, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyAuthenticator.class);
     private static final long LOOK_INTERVAL_MS = 1_000;
 
     private final Path file;
-    /** Compared with when there is no such key, so that the time tells nothing of which names there are. */
+    /** Checked when the key name is unknown, so that timing does not reveal which names exist. */
     private final ApiKey nobody =
             ApiKey.make("nobody", Role.READ, new SecureRandom()).key();
 
     private final ScheduledExecutorService looking;
     private volatile Keys keys;
 
-    /** Whom a key stands for. The same object as long as the key is the same, so that a new key of an old name is somebody else's. */
+    /**
+     * A key and its principal. Reused across reloads only if the key is unchanged, so a replaced key has a new
+     * principal instance.
+     */
     private record Holder(ApiKey key, Principal principal) {
         boolean has(ApiKey other) {
             return principal.role() == other.role()
@@ -58,9 +61,9 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
     }
 
     /**
-     * Reads a file and goes on looking at it.
+     * Loads a key file and starts polling it for changes.
      *
-     * @throws GrapeException INVALID_CONFIGURATION if it cannot be read
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file cannot be read
      */
     public static KeyAuthenticator open(Path file) {
         KeyAuthenticator opened = new KeyAuthenticator(file, read(file, new Keys(0, FileTime.fromMillis(0), Map.of())));
@@ -89,17 +92,17 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
         }
     }
 
-    /** Takes a changed file in. */
+    /** Reloads the file if its modification time has changed. */
     void look() {
         Keys held = keys;
         try {
             if (!changed(file).equals(held.changed())) {
                 Keys next = read(file, held);
                 keys = next;
-                LOG.info("keys read file={} keys={}", file, next.byName().size());
+                LOG.info("API keys reloaded: file={} keys={}", file, next.byName().size());
             }
         } catch (GrapeException unreadable) {
-            LOG.error("keys kept as they were file={} text={}", file, unreadable.getMessage());
+            LOG.error("API key reload failed, keeping the previous keys: file={} error={}", file, unreadable.getMessage());
         }
     }
 
@@ -112,7 +115,7 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // of the same key, and not of another one with its name
+    @SuppressWarnings("ReferenceEquality") // Distinguishes a replacement key with the same name.
     public boolean isValid(Principal principal) {
         Holder holder = keys.byName().get(principal.name());
         return holder != null && holder.principal() == principal;

@@ -21,16 +21,16 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * The file of API keys: YAML, a list of {name, role, salt, hash}, readable by its owner alone. It holds no secret; whoever
- * can write it can let anybody in.
+ * Reads and writes the API key file, a YAML list of {name, role, salt, hash} entries with owner-only permissions. The
+ * file contains no plaintext secrets, but anyone who can write it can grant access.
  */
 public final class KeyFile {
     private KeyFile() {}
 
     /**
-     * Reads a file.
+     * Reads the keys in a file.
      *
-     * @throws GrapeException INVALID_CONFIGURATION, naming the file and what is wrong
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file is missing, unreadable or malformed
      */
     public static List<ApiKey> read(Path file) {
         Object tree;
@@ -40,15 +40,15 @@ public final class KeyFile {
         } catch (NoSuchFileException absent) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "there is no file " + file + "; `grape keys add` makes one",
+                    "key file " + file + " does not exist; create it with `grape keys add`",
                     absent);
         } catch (IOException | RuntimeException | StackOverflowError ex) {
-            // The parser does not put all that it stumbles over into exceptions of its own.
+            // The YAML parser does not wrap every failure in its own exception type.
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "cannot read the keys in " + file + ": " + ex, ex);
+                    ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + ex, ex);
         }
         if (!(tree instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> listed)) {
-            throw invalid(file, "it holds no list of keys");
+            throw invalid(file, "expected a top-level 'keys' list");
         }
         List<ApiKey> keys = new ArrayList<>();
         for (Object item : listed) {
@@ -56,7 +56,7 @@ public final class KeyFile {
         }
         long names = keys.stream().map(ApiKey::name).distinct().count();
         if (names != keys.size()) {
-            throw invalid(file, "two keys have the same name");
+            throw invalid(file, "key names must be unique");
         }
         return keys;
     }
@@ -67,13 +67,13 @@ public final class KeyFile {
                 || !(map.get("role") instanceof String role)
                 || !(map.get("salt") instanceof String salt)
                 || !(map.get("hash") instanceof String hash)) {
-            throw invalid(file, "each key is {name, role, salt, hash}");
+            throw invalid(file, "each key must have the string fields name, role, salt and hash");
         }
         try {
             HexFormat hex = HexFormat.of();
             Role known = Role.valueOf(role.toUpperCase(Locale.ROOT));
             if (!ApiKey.isName(name)) {
-                throw invalid(file, "'" + name + "' is not a name");
+                throw invalid(file, "invalid key name '" + name + "'; use 1 to 32 characters from a-z, 0-9 and -");
             }
             return new ApiKey(name, known, hex.parseHex(salt), hex.parseHex(hash));
         } catch (IllegalArgumentException ex) {
@@ -86,7 +86,7 @@ public final class KeyFile {
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + text);
     }
 
-    /** Writes a file in place of the one that is there, so that a reader sees the one or the other. */
+    /** Atomically creates or replaces a key file. */
     public static void write(Path file, List<ApiKey> keys) throws IOException {
         List<Map<String, Object>> listed = new ArrayList<>();
         for (ApiKey key : keys) {

@@ -3,12 +3,12 @@ package io.grape.server.security;
 import io.grape.codecs.Role;
 
 /**
- * Who a session belongs to.
+ * The authenticated identity of a session.
  *
- * @param name of the key, or another name that an authenticator gives; goes into the log, and never a secret
- * @param role what it may do
+ * @param name the key name or another identifier; it is logged, so it must not be secret
+ * @param role the granted role
  */
 public record Principal(String name, Role role) {
-    /** Anybody, on a node without authentication. */
-    public static final Principal ANYBODY = new Principal("anybody", Role.ADMIN);
+    /** The principal of every client when authentication is disabled. */
+    public static final Principal ANYBODY = new Principal("anonymous", Role.ADMIN);
 }

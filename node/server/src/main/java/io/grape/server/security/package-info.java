@@ -1,7 +1,8 @@
 /**
- * Who may do what: roles, keys of clients, and the interface behind which another way to authenticate can stand.
+ * Client authentication: API keys, principals and the pluggable {@code Authenticator} interface.
  *
- * <p>It knows nothing of sessions, wires or threads: the inbound agent asks, one connect at a time.
+ * <p>This package is independent of sessions and the wire protocol. The ingress thread calls it for each connection
+ * attempt.
  */
 @NullMarked
 package io.grape.server.security;

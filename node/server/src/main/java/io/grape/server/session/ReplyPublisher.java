@@ -16,23 +16,23 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes short replies and offers them to sessions. One for each thread that replies.
+ * Encodes replies and sends them to client sessions. Not thread-safe; each responding thread has its own instance.
  *
- * <p>A reply to a client that does not take it is tried a few times, then counted and dropped: the thread belongs to
- * everyone, and a client that hears nothing asks again under the same sequence.
+ * <p>Under backpressure, a reply is retried briefly and then dropped, so that one slow client cannot stall a shared
+ * thread. The client times out and retries with the same sequence number.
  */
 public final class ReplyPublisher implements ResponseSender {
     private static final int ATTEMPTS = 16;
     private static final int BUFFER_BYTES = 2048;
     private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
-    private static final String TOO_LONG = "the answer is longer than a message may be: ask for less at a time";
+    private static final String TOO_LONG = "the response exceeds the maximum message length; request fewer results";
     private static final int NO_POINT = -1;
     private static final long NO_VERSION = ErrorReplyEncoder.currentVersionNullValue();
 
     private final SessionRegistry sessions;
     private final int groupId;
     private final LongSupplier tableEpoch;
-    /** Grows for an explanation that names hundreds of groups. */
+    /** Expandable because an error message may list hundreds of groups. */
     private final MutableDirectBuffer buffer = new ExpandableArrayBuffer(BUFFER_BYTES);
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -40,24 +40,24 @@ public final class ReplyPublisher implements ResponseSender {
     private final ErrorReplyEncoder errorReply = new ErrorReplyEncoder();
     private final ReplyRecorder recorder;
 
-    /** As given, for a thread that refuses nothing for want of ownership. */
+    /** Creates a publisher without a shard table epoch, for threads that never send {@code NOT_OWNER}. */
     public ReplyPublisher(SessionRegistry sessions, int groupId) {
         this(sessions, groupId, () -> 0);
     }
 
     /**
-     * @param sessions   where to find the client
-     * @param groupId    that the replies speak for
-     * @param tableEpoch of the newest shard table here
+     * @param sessions the open sessions
+     * @param groupId the group id reported in replies
+     * @param tableEpoch supplies the epoch of the local shard table
      */
     public ReplyPublisher(SessionRegistry sessions, int groupId, LongSupplier tableEpoch) {
         this(sessions, groupId, tableEpoch, sessions.requests().newRecorder());
     }
 
     /**
-     * As given, with a recorder that the thread has already: one thread that answers for many groups needs one.
+     * Creates a publisher with an existing recorder, so that a thread serving many groups needs only one.
      *
-     * @param recorder of the thread
+     * @param recorder the responding thread's recorder
      */
     public ReplyPublisher(SessionRegistry sessions, int groupId, LongSupplier tableEpoch, ReplyRecorder recorder) {
         this.sessions = sessions;
@@ -91,10 +91,10 @@ public final class ReplyPublisher implements ResponseSender {
     }
 
     /**
-     * Says that a request was refused.
+     * Sends an error response.
      *
-     * @param leaderNodeId for {@code NOT_LEADER}; -1 if unknown
-     * @param text         for people
+     * @param leaderNodeId leader hint for {@code NOT_LEADER}, or -1 if unknown
+     * @param text human-readable message
      */
     @Override
     public void refused(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
@@ -104,8 +104,7 @@ public final class ReplyPublisher implements ResponseSender {
     @Override
     public void mismatched(long sessionId, long correlationId, int point, long currentVersion) {
         String is = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
-        String text = "point " + point + " of the batch, counted from 0, " + is
-                + ", which is not what the write expects: nothing of the batch was done";
+        String text = "version check failed: the point at batch index " + point + " " + is + "; the batch was not applied";
         refused(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
     }
 
@@ -136,7 +135,10 @@ public final class ReplyPublisher implements ResponseSender {
         offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength());
     }
 
-    /** Offers an encoded reply to a session, if it is open here. Every reply has its correlation id at the same offset. */
+    /**
+     * Sends an encoded reply if the session is open. Relies on all replies having the correlation id at the same
+     * offset.
+     */
     @Override
     @HotPath
     public void send(long sessionId, DirectBuffer message, int length) {
@@ -145,7 +147,7 @@ public final class ReplyPublisher implements ResponseSender {
             long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
             recorder.answered(sessionId, correlationId);
             if (offer(session, message, length) == SendOutcome.TOO_LONG) {
-                // Asking again does not help, so the client has to hear of it.
+                // A retry would fail in the same way, so report an error instead of dropping the reply.
                 refused(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, TOO_LONG);
             }
         }
@@ -168,7 +170,7 @@ public final class ReplyPublisher implements ResponseSender {
         return outcome;
     }
 
-    /** Returns replies that a client did not take. Any thread. */
+    /** Returns the number of dropped replies. Thread-safe. */
     public long dropped() {
         return recorder.dropped();
     }

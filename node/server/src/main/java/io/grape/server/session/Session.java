@@ -6,7 +6,8 @@ import io.grape.transport.ClientEgress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's connection to this node. The id and the egress are for any thread; the rest is the inbound agent's.
+ * A client's connection to this node. Any thread may use the id and the egress; all other state is confined to the
+ * ingress thread.
  */
 final class Session {
     private final long id;
@@ -17,9 +18,7 @@ final class Session {
     private boolean announced;
     private long deadlineNs;
 
-    /**
-     * @param principal whom the session belongs to; null for one that is opened only to be told that it is refused
-     */
+    /** @param principal the authenticated client, or null if the session exists only to deliver a rejection */
     Session(
             long id,
             long clientId,
@@ -56,13 +55,13 @@ final class Session {
         return principal;
     }
 
-    /** Returns whether its owner may send a request of this kind. */
+    /** Returns whether the session's principal may send the given request type. */
     @HotPath
     boolean allows(int templateId) {
         return principal != null && principal.role().allows(templateId);
     }
 
-    /** Tells whether the client has been told that the session is open. */
+    /** Returns whether the {@code OPEN} event has been sent to the client. */
     boolean isAnnounced() {
         return announced;
     }

@@ -29,22 +29,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, keeps and closes sessions, and tells them of a new leader.
+ * Manages the lifecycle of client sessions and notifies clients of leader changes.
  *
- * <p>A session is announced once the client's subscription is there to hear it. One that says nothing for
- * {@link #IDLE_TIMEOUT_NS}, or whose subscription goes away, is closed. Thread: the inbound agent's.
+ * <p>A session is established once the client's response subscription connects. It is closed when that subscription
+ * disconnects, its key is revoked, or it is idle for {@link #IDLE_TIMEOUT_NS}. Confined to the ingress thread.
  */
 public final class SessionManager implements AutoCloseable {
-    /** A client that says nothing for so long is gone. */
+    /** Time without a message after which a session is closed. */
     public static final long IDLE_TIMEOUT_NS = 10_000_000_000L;
 
     private static final long CONNECT_TIMEOUT_NS = 5_000_000_000L;
     private static final long SECOND_NS = 1_000_000_000L;
 
-    /** Between two looks at who leads: a thousand groups have a leader each. */
+    /** Base interval between scans of all groups for leader changes. */
     private static final long TELL_NS = 1_000_000L;
 
-    /** Of more groups the leaders are looked at less often, in proportion. */
+    /** The scan interval grows by one base interval per this many groups, which bounds its CPU cost. */
     private static final int GROUPS_A_TELL = 8;
 
     private static final int NO_LEADER = -1;
@@ -59,7 +59,7 @@ public final class SessionManager implements AutoCloseable {
     private final int nodeId;
 
     private final List<Session> sessions = new ArrayList<>();
-    /** With room for as many nodes as there may be, whatever their names. */
+    /** Large enough for the maximum number of nodes with maximum-length endpoints. */
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[32 * 1024]);
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -75,13 +75,13 @@ public final class SessionManager implements AutoCloseable {
     private volatile long refusedConnects;
 
     /**
-     * @param transport      opens the way back to a client
-     * @param registry       where other threads find the sessions
-     * @param groups         that clients are told the leaders of
-     * @param members        the cluster's nodes
-     * @param limits         what is accepted
-     * @param nodeId         this node
-     * @param policy         who is let in
+     * @param transport opens response streams
+     * @param registry publishes sessions to other threads
+     * @param groups the groups whose leaders are reported to clients
+     * @param members supplies the cluster's nodes
+     * @param limits session and request limits
+     * @param nodeId local node id
+     * @param policy authentication and session id policy
      */
     public SessionManager(
             NodeStreams transport,
@@ -105,16 +105,16 @@ public final class SessionManager implements AutoCloseable {
     }
 
     /**
-     * Opens a session, or finds the one that the same request opened before. When there are as many as there may be, the client's own oldest
-     * makes room: whoever connects anew has given it up, and a client that lost its node a few times must not lock itself out.
+     * Opens a session, unless the request is a retransmission. At the session limit, the same client's oldest session
+     * is evicted, so that a client cannot lock itself out by reconnecting repeatedly.
      */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void onConnect(SessionConnectDecoder connect, long nowNs) {
         long correlationId = connect.correlationId();
         long clientId = connect.clientId();
         for (Session session : sessions) {
             if (session.clientId() == clientId && session.connectCorrelationId() == correlationId) {
-                // One that nobody listens to ends in time, whoever goes on asking for it.
+                // Retransmissions must not extend the deadline of a session that never connected.
                 if (session.isAnnounced()) {
                     session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
                 }
@@ -142,7 +142,7 @@ public final class SessionManager implements AutoCloseable {
             sessions.add(new Session(newId(), clientId, correlationId, egress, principal, deadlineNs));
         } catch (GrapeException ex) {
             refusedConnects++;
-            LOG.warn("session refused client={} reason={} text={}", clientId, ex.code(), ex.getMessage());
+            LOG.warn("Session rejected: client={} reason={} error={}", clientId, ex.code(), ex.getMessage());
         }
     }
 
@@ -155,7 +155,9 @@ public final class SessionManager implements AutoCloseable {
         return null;
     }
 
-    /** Gives up the oldest session of a client, if it is the same one that asks; nobody listens there, so nothing is said. */
+    /**
+     * Evicts the client's oldest session if the principal matches. The client has abandoned it, so no event is sent.
+     */
     private boolean makeRoom(long clientId, @Nullable Principal principal) {
         Session oldest = oldestOf(clientId);
         if (oldest == null || !Objects.equals(oldest.principal(), principal)) {
@@ -166,14 +168,14 @@ public final class SessionManager implements AutoCloseable {
         return true;
     }
 
-    /** There is no way back to a client without a session; it hears nothing and tries another node. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    /** No response can be sent without a session. The client times out and tries another node. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void refuseForWantOfRoom(long clientId) {
         refusedConnects++;
-        LOG.warn("session refused client={} reason=SESSION_LIMIT open={}", clientId, sessions.size());
+        LOG.warn("Session rejected: client={} reason=SESSION_LIMIT open={}", clientId, sessions.size());
     }
 
-    /** Whoever knows the number of a session speaks in it, so it must be new. */
+    /** A session id acts as a bearer token, so it must not match that of an open session. */
     private long newId() {
         long id = policy.sessionIds().getAsLong();
         while (registry.find(id) != null) {
@@ -192,8 +194,8 @@ public final class SessionManager implements AutoCloseable {
         return policy.authenticator().authenticate(credentials);
     }
 
-    /** Counts a connect without good credentials; says whether there is an answer to it. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    /** Counts an authentication failure and returns whether the rate limit allows a response. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean mayAnswerFailure(long nowNs) {
         failedAuthentications++;
         if (failures == 0 || nowNs - failuresSinceNs >= SECOND_NS) {
@@ -203,7 +205,7 @@ public final class SessionManager implements AutoCloseable {
         return failures++ < policy.failuresPerSecond();
     }
 
-    /** Returns whether a session is open here and its owner may send a request of this kind. */
+    /** Returns whether a session is open and authorized to send the given request type. */
     @HotPath
     public boolean allows(long sessionId, int templateId) {
         Session session = registry.find(sessionId);
@@ -211,9 +213,9 @@ public final class SessionManager implements AutoCloseable {
     }
 
     /**
-     * Notes that a session's client lives.
+     * Resets a session's idle timeout.
      *
-     * @return false when the session is not open here
+     * @return false if the session is not open
      */
     public boolean onActivity(long sessionId, long nowNs) {
         Session session = registry.find(sessionId);
@@ -224,7 +226,7 @@ public final class SessionManager implements AutoCloseable {
         return true;
     }
 
-    /** Closes a session at its client's wish. */
+    /** Closes a session at the client's request. */
     public void onClose(long sessionId) {
         Session session = registry.find(sessionId);
         if (session != null) {
@@ -233,14 +235,14 @@ public final class SessionManager implements AutoCloseable {
         }
     }
 
-    /** Announces sessions whose client listens now, closes dead ones, tells the rest of a new leader. */
+    /** Completes pending handshakes, closes expired or revoked sessions, and reports leader changes. */
     public int doWork(long nowNs) {
         int work = 0;
         if (nowNs - toldNs >= TELL_NS * Math.ceilDiv(toldLeaders.length, GROUPS_A_TELL)) {
             toldNs = nowNs;
             tellLeaders();
         }
-        // Once: another thread counts it up, and what it did between two looks would never be seen.
+        // Read only once: a concurrent increment between two reads would be missed.
         long generation = policy.authenticator().generation();
         boolean keysChanged = generation != keysGeneration;
         keysGeneration = generation;
@@ -290,7 +292,7 @@ public final class SessionManager implements AutoCloseable {
     private void announce(Session session, long nowNs) {
         Principal principal = session.principal();
         if (principal == null) {
-            // It is over once the client has heard so, or does not listen in time.
+            // Expire the session once the rejection is sent; otherwise the connect timeout applies.
             if (tell(session, groups.metadata(), SessionStatus.REFUSED, session.connectCorrelationId())) {
                 session.deadlineNs(nowNs);
             }
@@ -298,7 +300,7 @@ public final class SessionManager implements AutoCloseable {
             session.announced();
             session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
             registry.add(session);
-            LOG.debug("session open client={} key={}", session.clientId(), principal.name());
+            LOG.debug("Session opened: client={} key={}", session.clientId(), principal.name());
         }
     }
 
@@ -312,13 +314,13 @@ public final class SessionManager implements AutoCloseable {
     private void giveUp(Session session) {
         registry.remove(session);
         session.egress().close();
-        LOG.debug("session closed client={}", session.clientId());
+        LOG.debug("Session closed: client={}", session.clientId());
     }
 
     private boolean tell(Session session, HostedGroup group, SessionStatus what, long correlationId) {
         boolean isRefused = what == SessionStatus.REFUSED;
         ErrorCode code = isRefused ? ErrorCode.AUTHENTICATION_FAILED : ErrorCode.OK;
-        // Strangers learn nothing of the cluster.
+        // Do not reveal the member list to unauthenticated clients.
         List<MemberConfig> told = isRefused ? List.of() : members.get();
         GroupStatus status = group.status();
         event.wrapAndApplyHeader(buffer, 0, header)
@@ -342,17 +344,17 @@ public final class SessionManager implements AutoCloseable {
         return session.egress().offer(buffer, 0, length) == SendOutcome.SENT;
     }
 
-    /** Returns what requests are counted in. */
+    /** Returns the request metrics. */
     public RequestMetrics requests() {
         return registry.requests();
     }
 
-    /** Returns connects without good credentials. Any thread. */
+    /** Returns the number of connection attempts with invalid credentials. Thread-safe. */
     public long failedAuthentications() {
         return failedAuthentications;
     }
 
-    /** Returns connects that were not answered with a session. Any thread. */
+    /** Returns the number of connection attempts for which no session could be opened. Thread-safe. */
     public long refusedConnects() {
         return refusedConnects;
     }

@@ -4,18 +4,18 @@ import io.grape.server.security.Authenticator;
 import java.util.function.LongSupplier;
 
 /**
- * Who is let in, and under what numbers.
+ * Controls client authentication and session id generation.
  *
- * @param sessionIds        gives the number of each new session. Whoever knows a session's number can speak in it, so a node
- *                          draws them from a secure source; no number of an earlier process may come again
- * @param authenticator     knows clients by their credentials
- * @param failuresPerSecond connects without good credentials that are answered in a second; others hear nothing, so that
- *                          they cannot make this node open streams without end
+ * @param sessionIds generates session ids. An id acts as a bearer token, so it must be unpredictable and must not
+ *     repeat across restarts
+ * @param authenticator verifies client credentials
+ * @param failuresPerSecond maximum rate of responses to failed authentications. Further attempts are ignored, so that
+ *     an attacker cannot make the node open unlimited streams
  */
 public record SessionPolicy(LongSupplier sessionIds, Authenticator authenticator, int failuresPerSecond) {
     private static final int DEFAULT_FAILURES = 10;
 
-    /** Everybody is let in. */
+    /** Returns a policy that accepts every client. */
     public static SessionPolicy open(LongSupplier sessionIds) {
         return new SessionPolicy(sessionIds, Authenticator.NONE, DEFAULT_FAILURES);
     }

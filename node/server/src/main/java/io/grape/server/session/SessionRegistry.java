@@ -5,31 +5,27 @@ import io.grape.server.metrics.RequestMetrics;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The open sessions as an immutable snapshot behind one volatile read. The inbound agent replaces it; any thread reads.
- */
+/** A copy-on-write map of the open sessions. The ingress thread updates it; any thread may read it. */
 public final class SessionRegistry {
     private final RequestMetrics requests;
     private volatile Long2ObjectHashMap<Session> sessions = new Long2ObjectHashMap<>();
 
-    /** For a node whose requests nobody measures. */
+    /** Creates a registry that does not measure request latency. */
     public SessionRegistry() {
         this(RequestMetrics.unseen());
     }
 
-    /**
-     * @param requests told of requests and answers
-     */
+    /** @param requests records requests and responses */
     public SessionRegistry(RequestMetrics requests) {
         this.requests = requests;
     }
 
-    /** Returns what requests and answers are counted in. */
+    /** Returns the request metrics. */
     public RequestMetrics requests() {
         return requests;
     }
 
-    /** Returns a session, or null when it is not open here. */
+    /** Returns the open session with the given id, or null. */
     @HotPath
     @Nullable
     Session find(long sessionId) {

@@ -1,8 +1,8 @@
 /**
- * Who is connected: sessions, the replies to them, and what is said when something is refused.
+ * Client sessions, reply publishing and error messages.
  *
- * <p>The inbound agent owns the sessions; any thread may look one up in the registry's snapshot and reply through a
- * {@link io.grape.server.session.ReplyPublisher} of its own.
+ * <p>The ingress thread owns the sessions. Any thread may look up a session in the registry and respond through its
+ * own {@link io.grape.server.session.ReplyPublisher}.
  */
 @NullMarked
 package io.grape.server.session;

@@ -20,11 +20,11 @@ class EventsTest {
         Path file = directory.resolve("recording.jfr");
         try (Recording recording = new Recording()) {
             recording.enable("io.grape.Leadership");
-            recording.enable("io.grape.SlowForce");
+            recording.enable("io.grape.SlowSync");
             recording.enable("io.grape.SlowRequest");
             recording.enable("io.grape.CheckpointStep");
-            recording.enable("io.grape.Handoff");
-            recording.enable("io.grape.ShardDamage");
+            recording.enable("io.grape.Migration");
+            recording.enable("io.grape.ShardDivergence");
             recording.start();
             Events.leadership(3, 7, 2, true);
             Events.force(Events.SLOW_FORCE_NS - 1);
@@ -41,12 +41,12 @@ class EventsTest {
                 .toList();
         assertThat(events).hasSize(6);
         assertThat(find(events, "io.grape.Leadership").getInt("leader")).isEqualTo(2);
-        assertThat(find(events, "io.grape.SlowForce").getLong("took")).isEqualTo(30_000_000);
+        assertThat(find(events, "io.grape.SlowSync").getLong("latency")).isEqualTo(30_000_000);
         assertThat(find(events, "io.grape.SlowRequest").getString("kind")).isEqualTo("search");
         assertThat(find(events, "io.grape.CheckpointStep").getString("step")).isEqualTo("MANIFEST_DURABLE");
-        assertThat(find(events, "io.grape.Handoff").getString("step")).isEqualTo("SEAL");
-        assertThat(find(events, "io.grape.Handoff").getInt("shard")).isEqualTo(17);
-        assertThat(find(events, "io.grape.ShardDamage").getInt("shard")).isEqualTo(5);
+        assertThat(find(events, "io.grape.Migration").getString("step")).isEqualTo("SEAL");
+        assertThat(find(events, "io.grape.Migration").getInt("shard")).isEqualTo(17);
+        assertThat(find(events, "io.grape.ShardDivergence").getInt("shard")).isEqualTo(5);
     }
 
     private static RecordedEvent find(List<RecordedEvent> events, String name) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ClosedRegistryTest {
-    /** A registry holds what reads a node's rings and counters. */
+    /** A leaked registry would retain the node's ring buffers and counters through its collectors. */
     private static WeakReference<PrometheusRegistry> registryOfAPageThatWasAskedFor() {
         PrometheusRegistry registry = new PrometheusRegistry();
         assertThat(new MetricsPage(registry).handler()).isNotNull();
@@ -20,7 +20,7 @@ class ClosedRegistryTest {
     @Test
     void nothingOfTheProcessHoldsTheRegistryOfANodeThatIsGone() {
         WeakReference<PrometheusRegistry> registry = registryOfAPageThatWasAskedFor();
-        Wait.until("the registry's end", Duration.ofSeconds(30), () -> {
+        Wait.until("the registry is garbage collected", Duration.ofSeconds(30), () -> {
             System.gc();
             return registry.get() == null;
         });

@@ -53,7 +53,7 @@ class HttpEndpointTest {
     @TempDir
     private Path directory;
 
-    /** Knows two migrations and two loaded shards. */
+    /** Reports one migration and two shards under load. */
     private static final class Known implements ShardView {
         @Override
         public ShardTable table() {

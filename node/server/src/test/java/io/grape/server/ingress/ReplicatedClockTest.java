@@ -36,7 +36,7 @@ class ReplicatedClockTest {
             EXPIRY_MS,
             TimeUnit.MILLISECONDS.toNanos(nowMs));
 
-    /** Turns the clock every 10 ms of the given time. */
+    /** Advances time, polling the clock every 10 ms. */
     private void pass(long ms) {
         for (long until = nowMs + ms; nowMs < until; nowMs += 10) {
             clock.doWork(TimeUnit.MILLISECONDS.toNanos(nowMs));

@@ -66,7 +66,7 @@ class RequestGateTest {
             new RequestScope(NodeLimits.defaults(), 1 << 20, 600_000),
             RequestGate.Operators.NONE);
 
-    /** A network whose one client takes whatever it is sent. */
+    /** A transport with one client that accepts every message. */
     private static final class Listening implements NodeStreams, ClientEgress {
         @Override
         public int pollRaft(MessageHandler handler, int limit) {
@@ -102,7 +102,10 @@ class RequestGateTest {
         public void close() {}
     }
 
-    /** Every client asks every node for its status each second: if that counted, followers would always seem to be read from. */
+    /**
+     * Clients poll every node's status once per second. Counting that would make idle followers appear to be serving
+     * reads.
+     */
     @Test
     void aQuestionForTheStatusIsNoRead() {
         take(new SessionConnectEncoder()

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/metrics.md lists what there is; run with -Dgrape.docs.write=true to write it anew. */
+/** Checks that the metrics reference lists every metric. Run with {@code -Dgrape.docs.write=true} to regenerate it. */
 public class MetricsPageTest {
     private static final Path PAGE = Path.of("../../docs/metrics.md");
     private static final String BEGIN = "<!-- begin: written by MetricsPageTest -->\n";
     private static final String END = "<!-- end -->\n";
 
-    /** Every metric that a node registers. */
+    /** Returns every metric that a node registers. */
     public static List<Described> all() {
         PrometheusRegistry registry = new PrometheusRegistry();
         Registrar registrar = new Registrar(registry);
@@ -63,7 +63,7 @@ public class MetricsPageTest {
                                         .map(label -> "`" + label + "`")
                                         .collect(Collectors.joining(", ")),
                                 metric.help()))
-                .collect(Collectors.joining("", "| metric | type | labels | what |\n|---|---|---|---|\n", ""));
+                .collect(Collectors.joining("", "| Metric | Type | Labels | Description |\n|---|---|---|---|\n", ""));
         String page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ProgressTimerTest {
-    /** A group that the test moves. */
+    /** A group whose state is set directly by the test. */
     private static final class Moved implements GroupProgress {
         private final int groupId;
         private boolean leads;
@@ -128,7 +128,7 @@ class ProgressTimerTest {
         group.commit = 1_000;
         group.applied = 1_000;
         turn(1_000);
-        // One mark is the last entry of the time before this node led.
+        // Only the first 256 entries fit in the sample ring.
         assertThat(Scrape.text(registry)).contains("grape_commit_seconds_count 256");
         group.last = 1_001;
         turn(1_001);

@@ -15,7 +15,7 @@ class RecentTest {
 
         assertEquals(1, recent.get());
         nowNs.addAndGet(9);
-        assertEquals(1, recent.get(), "9 ns later, past the overflow of the clock");
+        assertEquals(1, recent.get(), "9 ns later, after the clock overflows");
         nowNs.addAndGet(1);
         assertEquals(2, recent.get(), "10 ns later");
     }

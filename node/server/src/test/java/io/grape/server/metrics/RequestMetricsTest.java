@@ -35,8 +35,8 @@ class RequestMetricsTest {
         assertThat(text)
                 .contains("grape_request_seconds_count{kind=\"upsert\",outcome=\"ok\"} 1")
                 .contains("grape_request_seconds_sum{kind=\"search\",outcome=\"ok\"} 0.002")
-                .contains("grape_request_seconds_count{kind=\"get\",outcome=\"refused\"} 1")
-                .contains("grape_refused_total{code=\"UNKNOWN_COLLECTION\"} 1")
+                .contains("grape_request_seconds_count{kind=\"get\",outcome=\"error\"} 1")
+                .contains("grape_request_errors_total{code=\"UNKNOWN_COLLECTION\"} 1")
                 .contains("grape_requests_total 3")
                 .contains("grape_request_bytes_total 650");
     }

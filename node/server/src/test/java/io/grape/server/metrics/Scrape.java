@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** What Prometheus would read. */
+/** Renders a registry in the Prometheus text format. */
 final class Scrape {
     private Scrape() {}
 

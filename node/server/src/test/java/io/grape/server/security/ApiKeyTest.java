@@ -80,7 +80,7 @@ class ApiKeyTest {
             keys.look();
             assertThat(keys.generation()).isGreaterThan(generation);
             assertThat(keys.isValid(principal))
-                    .as("the role is another one now")
+                    .as("role has changed")
                     .isFalse();
 
             KeyFile.write(file, List.of());
@@ -101,7 +101,7 @@ class ApiKeyTest {
             Principal thief = keys.authenticate(bytes(leaked.text()));
             Principal bystander = keys.authenticate(bytes(other.text()));
 
-            // Removed and added again between two looks at the file.
+            // The key is removed and recreated between two polls.
             KeyFile.write(file, List.of(fresh.key(), other.key()));
             Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
             keys.look();
@@ -135,7 +135,7 @@ class ApiKeyTest {
     void aFileThatIsNotThereIsRefusedWithWhatMakesOne() {
         assertThatThrownBy(() -> KeyFile.read(directory.resolve("none.yaml")))
                 .isInstanceOf(GrapeException.class)
-                .hasMessageContaining("there is no file")
+                .hasMessageContaining("does not exist")
                 .hasMessageContaining("grape keys add");
     }
 
@@ -147,7 +147,7 @@ class ApiKeyTest {
         assertThat(Role.WRITE.allows(UpsertDecoder.TEMPLATE_ID)).isTrue();
         assertThat(Role.WRITE.allows(CreateCollectionDecoder.TEMPLATE_ID)).isFalse();
         assertThat(Role.ADMIN.allows(CreateCollectionDecoder.TEMPLATE_ID)).isTrue();
-        assertThat(Role.WRITE.allows(65_000)).as("a kind that is not known").isFalse();
+        assertThat(Role.WRITE.allows(65_000)).as("unknown request type").isFalse();
     }
 
     private static byte[] bytes(String text) {

@@ -36,7 +36,7 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
-/** A store that was closed still says how many points it had, unlike one that is searched. */
+/** Tests a count that races with a snapshot installation. Unlike a search, a count does not fail on a closed store. */
 class CountBesideSnapshotTest {
     private static final long SESSION = 5;
     private static final ShardTable TABLE = FirstTable.of(16, 2, List.of(0));
@@ -55,7 +55,7 @@ class CountBesideSnapshotTest {
         return machine;
     }
 
-    /** Asked for once the collection was looked up, or before: a snapshot comes just then, of a group that has other shards by now. */
+    /** Called while the query runs. The first call installs a snapshot in which the group owns different shards. */
     private long appliedIndex() {
         if (!isInstalled) {
             isInstalled = true;

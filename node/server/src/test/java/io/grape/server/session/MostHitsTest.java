@@ -38,7 +38,7 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
-/** A search for more neighbours than a reply can count, on a node that is told to allow them. */
+/** Tests a search whose k is within the configured limit but exceeds the number of hits that a reply can encode. */
 class MostHitsTest {
     private static final long SESSION = 5;
     private static final int ALLOWED = 100_000;
@@ -52,12 +52,12 @@ class MostHitsTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /** A store in which a search finds as many as it may. */
+    /** Returns a store whose searches always yield the maximum number of hits. */
     private static CollectionStore plenty() {
         StoreSearcher searcher = of(StoreSearcher.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "search", "count" -> ALLOWED;
             case "exact" -> true;
-            case "beam" -> 0;
+            case "ef" -> 0;
             case "score" -> 0f;
             default -> 0L;
         });

@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What who follows a group's writes hears of shards that leave it, as {@code index: shard}. */
+/** Tests how the change feed reports shards that leave a group. Changes are recorded as {@code index: shard}. */
 class MovedShardsFeedTest {
     private static final long MIGRATION = 100;
     private static final long SESSION = 5;
@@ -49,7 +49,7 @@ class MovedShardsFeedTest {
     private final List<String> heard = new ArrayList<>();
     private long index;
 
-    /** Commands of a hand-off of some shards, in one entry; applied, and in the log. */
+    /** Appends and applies one entry that contains a migration command for each shard. */
     private void apply(Journal journal, HandoffAction action, int... shards) {
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
         int length = 0;
@@ -97,7 +97,7 @@ class MovedShardsFeedTest {
             apply(journal, HandoffAction.EXPORT_BEGIN, 2, 3, 4);
             apply(journal, HandoffAction.SEAL, 2, 3, 4);
             apply(journal, HandoffAction.DROP, 2);
-            // A new leader does not know of the entry before when it proposes this.
+            // A new leader may propose this before it has applied the previous entry.
             apply(journal, HandoffAction.DROP, 2, 3, 4);
             apply(journal, HandoffAction.DROP, 3);
             assertThat(read(journal.group(1))).isEqualTo(ErrorCode.OK);

@@ -2,7 +2,7 @@ package io.grape.server.session;
 
 import io.grape.transport.ClientEgress;
 
-/** The way to a client that stays connected; what is sent there is for the test. */
+/** An always-connected client egress. Subclasses capture the messages sent to it. */
 abstract class OpenEgress implements ClientEgress {
     @Override
     public boolean isConnected() {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class RefusalsTest {
-    /** From here on a node says why it does not start, and a client what it met by itself; see errors.md. */
+    /** Codes from this value up are mostly startup or client-side errors; see docs/reference/errors.md. */
     private static final int FIRST_OF_A_PROCESS = 100;
 
     @Test

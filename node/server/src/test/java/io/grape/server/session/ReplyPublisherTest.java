@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ReplyPublisherTest {
     private static final int LONGEST = 8192;
 
-    /** A stream that has room for short messages. */
+    /** Records replies and rejects those above the maximum length. */
     private static final class Egress extends OpenEgress {
         private final List<String> heard = new ArrayList<>();
 
@@ -33,7 +33,7 @@ class ReplyPublisherTest {
                 ErrorReplyDecoder error = new ErrorReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
                 heard.add(error.correlationId() + ": " + error.code());
             } else {
-                heard.add("answer");
+                heard.add("response");
             }
             return SendOutcome.SENT;
         }
@@ -56,7 +56,7 @@ class ReplyPublisherTest {
                 .correlationId(77);
         replies.send(5, answer, LONGEST);
         replies.send(5, answer, LONGEST + 1);
-        assertThat(egress.heard).containsExactly("answer", "77: " + ErrorCode.MESSAGE_TOO_LARGE);
+        assertThat(egress.heard).containsExactly("response", "77: " + ErrorCode.MESSAGE_TOO_LARGE);
     }
 
     @Test

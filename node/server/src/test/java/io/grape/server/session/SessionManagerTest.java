@@ -42,7 +42,7 @@ class SessionManagerTest {
     private static final long MS = 1_000_000;
     private static final int FAILURES_A_SECOND = 3;
 
-    /** A client's subscription, which hears at once. */
+    /** Records the session events sent to a client. */
     private final class Egress implements ClientEgress {
         private final List<SessionStatus> heard = new ArrayList<>();
         private final List<ErrorCode> codes = new ArrayList<>();
@@ -72,9 +72,9 @@ class SessionManagerTest {
         }
     }
 
-    /** Knows two clients by their credentials. */
+    /** Accepts two fixed credentials. */
     private static final class Names implements Authenticator {
-        private final Map<String, Role> roles = new HashMap<>(Map.of("reader", Role.READ, "boss", Role.ADMIN));
+        private final Map<String, Role> roles = new HashMap<>(Map.of("reader", Role.READ, "admin", Role.ADMIN));
         private long generation;
         private Runnable afterTheNextLook = () -> {};
 
@@ -157,14 +157,14 @@ class SessionManagerTest {
         assertThat(sessions.allows(reader.sessionId, SearchDecoder.TEMPLATE_ID)).isTrue();
         assertThat(sessions.allows(reader.sessionId, UpsertDecoder.TEMPLATE_ID)).isFalse();
 
-        connect(2, 20, "boss", 0);
+        connect(2, 20, "admin", 0);
         assertThat(sessions.allows(opened.get(1).sessionId, UpsertDecoder.TEMPLATE_ID))
                 .isTrue();
     }
 
     @Test
     void aStrangerIsToldSoLearnsNothingAndIsGone() {
-        connect(1, 10, "stranger", 0);
+        connect(1, 10, "invalid", 0);
         Egress stranger = opened.getFirst();
         assertThat(stranger.heard).containsExactly(SessionStatus.REFUSED);
         assertThat(stranger.codes).containsExactly(ErrorCode.AUTHENTICATION_FAILED);
@@ -180,23 +180,23 @@ class SessionManagerTest {
     @Test
     void aFloodOfStrangersIsCountedAndOpensAFewStreamsASecond() {
         for (int i = 0; i < 10_000; i++) {
-            connect(1_000 + i, i, "stranger", i * MS / 100);
+            connect(1_000 + i, i, "invalid", i * MS / 100);
         }
         assertThat(sessions.failedAuthentications()).isEqualTo(10_000);
         assertThat(opened).hasSize(FAILURES_A_SECOND);
-        connect(1, 1, "boss", 200 * MS);
+        connect(1, 1, "admin", 200 * MS);
         assertThat(opened.getLast().heard)
-                .as("who has a key gets in all the same")
+                .as("valid keys are not rate limited")
                 .containsExactly(SessionStatus.OPEN);
-        connect(5, 5, "stranger", 2_000 * MS);
-        assertThat(opened.getLast().heard).as("a second later").containsExactly(SessionStatus.REFUSED);
+        connect(5, 5, "invalid", 2_000 * MS);
+        assertThat(opened.getLast().heard).as("in the next rate limit window").containsExactly(SessionStatus.REFUSED);
     }
 
     @Test
     void aRepeatedConnectOpensNoSecondSession() {
-        connect(1, 10, "boss", 0);
-        connect(1, 10, "boss", MS);
-        connect(1, 10, "boss", 2 * MS);
+        connect(1, 10, "admin", 0);
+        connect(1, 10, "admin", MS);
+        connect(1, 10, "admin", 2 * MS);
         assertThat(opened).hasSize(1);
         assertThat(registry.size()).isEqualTo(1);
     }
@@ -204,32 +204,32 @@ class SessionManagerTest {
     @Test
     void aClientThatConnectsAgainAndAgainMakesRoomForItselfAndForNobodyElse() {
         int most = NodeLimits.defaults().maxSessions();
-        connect(2, 5, "boss", 0);
+        connect(2, 5, "admin", 0);
         for (int i = 1; i < most; i++) {
-            connect(1, 10 + i, "boss", 0);
+            connect(1, 10 + i, "admin", 0);
         }
-        connect(3, 7, "boss", MS);
+        connect(3, 7, "admin", MS);
         assertThat(opened).as("another client").hasSize(most);
         connect(1, 8, "reader", MS);
-        connect(1, 9, "stranger", MS);
-        assertThat(opened).as("others who say they are this client").hasSize(most);
+        connect(1, 9, "invalid", MS);
+        assertThat(opened).as("same client id with other credentials").hasSize(most);
         assertThat(sessions.refusedConnects()).isEqualTo(3);
 
-        connect(1, 10, "boss", MS);
+        connect(1, 10, "admin", MS);
         assertThat(opened).hasSize(most + 1);
         assertThat(opened.getLast().heard).containsExactly(SessionStatus.OPEN);
-        assertThat(opened.get(1).closed).as("its own oldest").isTrue();
-        assertThat(opened.get(1).heard).as("nobody listens there").containsExactly(SessionStatus.OPEN);
+        assertThat(opened.get(1).closed).as("client's oldest session is evicted").isTrue();
+        assertThat(opened.get(1).heard).as("eviction sends no event").containsExactly(SessionStatus.OPEN);
         assertThat(opened.getFirst().closed).isFalse();
         assertThat(registry.size()).isEqualTo(most);
     }
 
     @Test
     void aReplayedCloseOrKeepAliveOfAnOldSessionDoesNothingToANewOne() {
-        connect(1, 10, "boss", 0);
+        connect(1, 10, "admin", 0);
         long old = opened.getFirst().sessionId;
         sessions.onClose(old);
-        connect(1, 11, "boss", MS);
+        connect(1, 11, "admin", MS);
         long fresh = opened.get(1).sessionId;
         assertThat(fresh).isNotEqualTo(old);
         sessions.onClose(old);
@@ -243,10 +243,10 @@ class SessionManagerTest {
     @Test
     void theSessionsOfARemovedKeyEnd() {
         connect(1, 10, "reader", 0);
-        connect(2, 20, "boss", 0);
+        connect(2, 20, "admin", 0);
         names.roles.remove("reader");
         sessions.doWork(MS);
-        assertThat(registry.size()).as("nobody was told to look yet").isEqualTo(2);
+        assertThat(registry.size()).as("generation is unchanged").isEqualTo(2);
         names.generation++;
         sessions.doWork(2 * MS);
         assertThat(registry.size()).isEqualTo(1);
@@ -270,7 +270,7 @@ class SessionManagerTest {
     void aStrangerWhoNeverListensHoldsNoSessionByConnectingAgainAndAgain() {
         clientsListen = false;
         for (int second = 0; second <= 5; second++) {
-            connect(1, 10, "stranger", second * 1_000 * MS);
+            connect(1, 10, "invalid", second * 1_000 * MS);
         }
         assertThat(opened).hasSize(1);
         assertThat(opened.getFirst().closed).isTrue();
@@ -281,7 +281,7 @@ class SessionManagerTest {
         String longest = "n".repeat(253) + ":65535";
         assertThat(MemberConfig.isNode(63, longest)).isTrue();
         assertThat(MemberConfig.isNode(63, "n" + longest))
-                .as("no name is so long")
+                .as("host name is too long")
                 .isFalse();
         members = IntStream.range(0, 64)
                 .mapToObj(node -> new MemberConfig(node, longest))

@@ -3,29 +3,29 @@ package io.grape.store.checkpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the apply thread still while a snapshot takes the place of the state, and hands it over.
+ * Pauses the apply thread during snapshot installation and passes it the new state.
  *
- * <p>The log is reset on the pipeline's thread, and no entry may be read meanwhile. So the apply thread is asked to hold
- * first; only when it has said that it does is the snapshot ready to be installed. Any thread.
+ * <p>The pipeline thread resets the log, and no entry may be read while it does. A snapshot can therefore be
+ * installed only after the apply thread has acknowledged the pause. The threads communicate through volatile fields.
  */
 final class ApplyHold {
     private volatile boolean wanted;
     private volatile boolean held;
     private volatile @Nullable PreparedState handover;
 
-    /** Asks the apply thread to stop between two entries. */
+    /** Requests that the apply thread pause between entries. */
     void request() {
-        // What it said to an earlier request says nothing: it may be on its way to the next entry.
+        // Discard any earlier acknowledgement, because the apply thread may already have resumed.
         held = false;
         wanted = true;
     }
 
-    /** Whether it has stopped. */
+    /** Returns whether the apply thread has acknowledged the pause. */
     boolean isHeld() {
         return held;
     }
 
-    /** Lets it go on, with another state; in place of one that it was given and did not get to take. */
+    /** Resumes the apply thread with a new state, and closes any earlier state that it has not taken. */
     void release(PreparedState state) {
         PreparedState untaken = handover;
         if (untaken != null) {
@@ -35,12 +35,12 @@ final class ApplyHold {
         wanted = false;
     }
 
-    /** Lets it go on as it was. */
+    /** Resumes the apply thread with its current state. */
     void release() {
         wanted = false;
     }
 
-    /** Whether to stop now. Apply thread. */
+    /** Returns whether a pause is requested, and acknowledges it if so. Apply thread only. */
     boolean mustHold() {
         if (wanted) {
             held = true;
@@ -50,7 +50,7 @@ final class ApplyHold {
         return false;
     }
 
-    /** Takes what was handed over, or null. Apply thread, when it goes on. */
+    /** Removes and returns the pending state, or null if there is none. Called by the apply thread when it resumes. */
     @Nullable
     PreparedState take() {
         PreparedState state = handover;

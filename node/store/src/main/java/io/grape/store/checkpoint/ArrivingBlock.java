@@ -5,31 +5,32 @@ import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 
 /**
- * A block of a snapshot, gathered chunk by chunk by the pipeline's thread, and then checked and written by the {@link
- * SnapshotWorker}'s.
+ * Buffers one snapshot block. The pipeline thread assembles it from chunks, and the {@link SnapshotWorker} verifies
+ * and writes it.
  *
- * <p>It is the worker's while it is being stored and the pipeline's otherwise; the volatile state hands it over.
+ * <p>The worker owns the buffer in the {@code STORING} state, and the pipeline thread owns it otherwise. Writing the
+ * volatile state transfers ownership.
  */
 final class ArrivingBlock implements Runnable {
     enum State {
-        /** Of no block. */
+        /** The buffer is unused. */
         FREE,
-        /** Chunks are gathered. */
+        /** Chunks are being appended. */
         GATHERING,
-        /** The worker has it. */
+        /** The worker is verifying and writing the block. */
         STORING,
-        /** It is on disk. */
+        /** The block was written. */
         STORED,
-        /** Its checksum is wrong. */
+        /** The checksum did not match. */
         REJECTED,
-        /** It could not be written. */
+        /** The write failed. */
         FAILED
     }
 
-    /** What the worker does with a whole block. */
+    /** Verifies and writes a complete block on the worker thread. */
     @FunctionalInterface
     interface Storing {
-        /** Returns whether its checksum is the right one; it is on disk then. */
+        /** Writes the block if its checksum matches, and returns whether it did. */
         boolean store(int block, ByteBuffer bytes) throws IOException;
     }
 
@@ -48,7 +49,7 @@ final class ArrivingBlock implements Runnable {
         return state;
     }
 
-    /** Returns why it could not be written. */
+    /** Returns the error message of a failed write. */
     String failure() {
         return failure;
     }
@@ -57,26 +58,26 @@ final class ArrivingBlock implements Runnable {
         return block;
     }
 
-    /** Bytes gathered. */
+    /** Returns the number of bytes received. */
     int length() {
         return length;
     }
 
-    /** Begins with a block, also where another was not finished. */
+    /** Starts receiving a block, discarding any partial one. */
     void gather(int newBlock) {
         block = newBlock;
         length = 0;
         state = State.GATHERING;
     }
 
-    /** Takes the next bytes. */
+    /** Appends a chunk. */
     void add(DirectBuffer chunk, int offset, int count) {
         bytes.clear().position(length);
         chunk.getBytes(offset, bytes, count);
         length += count;
     }
 
-    /** Hands it to the worker. */
+    /** Submits the complete block to the worker. */
     void store(SnapshotWorker worker) {
         state = State.STORING;
         worker.run(this);

@@ -4,11 +4,11 @@ import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks of checkpoints that followers need next, of all groups of a node. A group's {@link SnapshotWorker} reads and checks them, ahead of time where it can;
- * the pipeline's thread copies them out and never touches a file.
+ * A node-wide LRU cache of the checkpoint blocks being sent to followers. Each group's {@link SnapshotWorker} reads
+ * and verifies blocks, with read-ahead, so the pipeline thread does no file I/O.
  *
- * <p>A buffer is the pipeline's while it is free or ready and the worker's while it is loading; its volatile state hands it
- * over. Thread: the pipeline's, but for {@link Buffer#run}.
+ * <p>The worker owns a buffer while it is loading, and the pipeline thread owns it otherwise. Everything except
+ * {@link Buffer#run} runs on the pipeline thread.
  */
 final class BlockBuffers {
     private static final int NONE = -1;
@@ -22,7 +22,7 @@ final class BlockBuffers {
     private final @Nullable Buffer[] buffers;
     private long turn;
 
-    /** One block. */
+    /** A cache slot for one block. Writing the volatile state transfers ownership. */
     private static final class Buffer implements Runnable {
         private final BlockChecksums content = new BlockChecksums();
         private volatile State state = State.FREE;
@@ -30,7 +30,7 @@ final class BlockBuffers {
         private int block = NONE;
         private long used;
 
-        /** Thread: the worker's. What it throws stops the node. */
+        /** Loads the block on the worker thread. An exception stops the node. */
         @Override
         public void run() {
             SnapshotStream from = stream;
@@ -39,14 +39,12 @@ final class BlockBuffers {
         }
     }
 
-    /**
-     * @param streams that are served at a time; each has the block it needs and the next one
-     */
+    /** @param streams maximum number of concurrent streams; each gets buffers for its current and next block */
     BlockBuffers(int streams) {
         this.buffers = new Buffer[2 * streams];
     }
 
-    /** Returns whether a block can be copied; if not it is being fetched. */
+    /** Returns whether a block is cached, and starts loading it if not. */
     boolean isAtHand(SnapshotStream stream, int block) {
         Buffer found = find(stream, block);
         if (found == null) {
@@ -63,7 +61,7 @@ final class BlockBuffers {
         return true;
     }
 
-    /** Copies bytes of a block; returns how many: 0 if it is not at hand. */
+    /** Copies part of a block. Returns the number of bytes copied, or 0 if the block is not cached. */
     int copy(SnapshotStream stream, int block, int at, MutableDirectBuffer target, int targetOffset, int length) {
         Buffer found = find(stream, block);
         if (found == null || found.state != State.READY) {
@@ -82,7 +80,7 @@ final class BlockBuffers {
         return null;
     }
 
-    /** Has a block read into the buffer that was not used for longest; later, if all are being read into. */
+    /** Starts loading a block into a free or least recently used buffer. Does nothing if all buffers are loading. */
     private void fetch(SnapshotStream stream, int block) {
         Buffer oldest = null;
         for (int i = 0; i < buffers.length; i++) {

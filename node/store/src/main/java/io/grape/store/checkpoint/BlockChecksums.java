@@ -11,28 +11,28 @@ import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** CRC32C of each MiB of a store's files, as of a checkpoint. Owned by one thread. */
+/** Computes and verifies the CRC32C of each 1 MiB block of a checkpointed store's files. Not thread-safe. */
 final class BlockChecksums {
     private final MemorySegment memory;
     private final ByteBuffer block;
     private final CRC32C crc = new CRC32C();
 
-    /** With a buffer that goes when it is collected. */
+    /** Creates an instance whose buffer is freed by garbage collection. */
     BlockChecksums() {
         this(Arena.ofAuto());
     }
 
-    /** With a buffer that goes with an arena: a node collects too seldom for one that is made for each checkpoint. */
+    /** Allocates the buffer from an arena. Use this for short-lived instances, because nodes rarely collect garbage. */
     BlockChecksums(Arena arena) {
         this.memory = arena.allocate(StoreSection.BLOCK_BYTES);
         this.block = memory.asByteBuffer();
     }
 
     /**
-     * Returns the checksums of all files. Blocks that must be as they were at an earlier checkpoint are not read again: of a large store most are.
+     * Returns the checksums by file and block. Blocks unchanged since the previous checkpoint are not read again.
      *
-     * @param earlier of the same store, or null
-     * @param pause   told after each block that was read how many bytes it had, to leave the machine to others
+     * @param earlier the same store in the previous checkpoint, or null
+     * @param pause called with the size of each block read; may sleep
      */
     int[][] of(StoreImage image, @Nullable StoreSection earlier, IntConsumer pause) {
         int[][] checksums = new int[image.fileCount()][];
@@ -65,11 +65,11 @@ final class BlockChecksums {
     }
 
     /**
-     * Reads all files and compares.
+     * Verifies every block against its recorded checksum.
      *
-     * @param goOn called after each block, to leave the machine to others; false ends it
-     * @return whether all was read
-     * @throws FaultException DATA_CORRUPT, naming file, offset, expected and actual
+     * @param goOn called after each block; may sleep, and returns false to stop
+     * @return whether all blocks were verified
+     * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
     boolean verify(StoreSection section, Path collections, BooleanSupplier goOn) {
         StoreImage image = section.image(collections);
@@ -82,7 +82,7 @@ final class BlockChecksums {
                         throw CheckpointManifest.damaged(
                                 image.directory().resolve(image.fileName(file)),
                                 (long) i * StoreSection.BLOCK_BYTES,
-                                "CRC32C 0x" + Integer.toHexString(expected[i]) + " of the block",
+                                "CRC32C 0x" + Integer.toHexString(expected[i]),
                                 "0x" + Integer.toHexString(actual));
                     }
                     if (!goOn.getAsBoolean()) {
@@ -94,7 +94,7 @@ final class BlockChecksums {
         return true;
     }
 
-    /** Reads a block and returns its checksum; {@link #bytes} then holds it. */
+    /** Reads a block into {@link #bytes} and returns its checksum. */
     int read(StoreImage.OpenFile open, long fileBytes, int index) {
         int length = length(fileBytes, index);
         open.read(offset(index), length, memory);
@@ -104,7 +104,7 @@ final class BlockChecksums {
         return (int) crc.getValue();
     }
 
-    /** The block that was read last, from position to limit. */
+    /** Returns the most recently read block, between the buffer's position and limit. */
     ByteBuffer bytes() {
         return block;
     }

@@ -5,24 +5,24 @@ import io.grape.raft.core.membership.Membership;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A durable checkpoint, as the pipeline and the streams to followers use it.
+ * A durable checkpoint, as used by the Raft pipeline and snapshot streams.
  *
- * @param manifest      what it holds
- * @param manifestBytes its length; the bytes themselves would double what each group keeps for a stream that seldom comes
- * @param membership    members as of its index
+ * @param manifest contents of the checkpoint
+ * @param manifestBytes encoded length of the manifest; the rarely needed encoding itself is not retained
+ * @param membership group membership at the checkpoint index
  */
 public record Checkpoint(CheckpointManifest manifest, int manifestBytes, Membership membership) {
-    /** Reads the members of a manifest. */
+    /** Creates a checkpoint from a manifest by decoding its membership. */
     public static Checkpoint of(CheckpointManifest manifest) {
         UnsafeBuffer encoded = new UnsafeBuffer(manifest.membership());
         Membership membership = ConfigurationCodec.decode(encoded, 0, encoded.capacity());
         if (membership == null) {
-            throw new IllegalArgumentException("checkpoint " + manifest.index() + " holds no readable membership");
+            throw new IllegalArgumentException("cannot decode the membership in checkpoint " + manifest.index());
         }
         return new Checkpoint(manifest, manifest.encode().length, membership);
     }
 
-    /** Returns the last entry that is part of the state. */
+    /** Returns the last log index included in the checkpoint. */
     public long index() {
         return manifest.index();
     }

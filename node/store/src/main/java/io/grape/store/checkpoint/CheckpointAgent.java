@@ -12,9 +12,10 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Runs the apply agent, and between its turns captures the state when a checkpoint is due, or swaps it for a snapshot.
+ * Wraps the apply agent. Between duty cycles it captures checkpoints, installs snapshots and advances store
+ * compaction.
  *
- * <p>Thread: the apply agent's, since both need the state to stand still.
+ * <p>Runs on the apply thread, because these operations need a stable state.
  */
 final class CheckpointAgent implements Agent {
     private final Agent apply;
@@ -75,12 +76,12 @@ final class CheckpointAgent implements Agent {
             return 0;
         }
         takeArrived();
-        // What throws half way through an entry leaves a state of no index.
+        // Stays set if applying throws, so that a partially applied entry is never checkpointed.
         applying = true;
         int work = apply();
         applying = false;
         if (leaving.poll() > 0) {
-            // Whoever drops a collection may need its room, and its files go with a checkpoint.
+            // The files of a retired store are deleted by the next checkpoint, so request one to free the space.
             checkpointer.request();
         }
         return work + renewals.doWork() + captureIfDue();
@@ -102,18 +103,20 @@ final class CheckpointAgent implements Agent {
         long nowNs = clock.nanoTime();
         long entries = index - lastIndex;
         if (entries == 0 && nowNs - lastNs >= policy.intervalNs()) {
-            // Its turn passes. Else the first writes after a pause would find all groups overdue.
+            // Restart the interval. Otherwise all groups would checkpoint together on the first write after an idle
+            // period.
             lastNs = nowNs;
         }
         long bytes = journalPosition.getAsLong() - lastPosition;
         boolean isWanted = checkpointer.isRequested() && index > checkpointer.newestIndex();
         boolean due = isWanted || policy.isDue(entries, bytes, nowNs - lastNs);
-        // A checkpoint would leave the files of an open store, and without more entries none would follow.
+        // Wait for retired stores to close. This checkpoint could not delete their files, and there may be no later
+        // one.
         if (!due || !checkpointer.isIdle() || !leaving.isEmpty()) {
             return 0;
         }
         if (isAllSavedButTime(entries) && !isWanted && !policy.isLong(entries, bytes)) {
-            // Linking may have gone on.
+            // Indexing may have progressed even without new writes.
             StateCapture.requestGraphs(machine);
             lastNs = nowNs;
         } else {
@@ -122,7 +125,10 @@ final class CheckpointAgent implements Agent {
         return 1;
     }
 
-    /** Time is replayed at no cost, and a thousand idle groups would force their files for it. The last checkpoint may have failed, though. */
+    /**
+     * Returns whether the last checkpoint succeeded and only {@code TimeAdvance} entries follow it. They are cheap to
+     * replay, so idle groups need not sync their files.
+     */
     private boolean isAllSavedButTime(long entries) {
         return entries == machine.timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
     }
@@ -159,12 +165,12 @@ final class CheckpointAgent implements Agent {
         lastIndex = manifest.index();
         lastTimeAdvances = machine.timeAdvances();
         lastNs = clock.nanoTime();
-        // Last: from here on others may believe that entries up to the snapshot are applied.
+        // Publish the index last, because readers then assume that the snapshot is applied.
         applied.set(manifest.index());
         steps.reached(CheckpointStep.SWAPPED);
     }
 
-    /** Captures what was applied since the last checkpoint, whether it is due or not: the last act of a clean stop. */
+    /** Takes a final checkpoint on clean shutdown if any entries were applied since the last one. */
     @Override
     public void onClose() {
         checkpointer.hurry();
@@ -172,7 +178,7 @@ final class CheckpointAgent implements Agent {
         if (applying || hold.mustHold()) {
             return;
         }
-        // The log has begun anew already: there is no entry any more that the state before it ends with.
+        // If a snapshot is pending, the log was already reset and the old state can no longer be checkpointed.
         takeArrived();
         leaving.awaitAll();
         long index = applied.get();

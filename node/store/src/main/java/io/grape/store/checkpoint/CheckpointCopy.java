@@ -21,14 +21,16 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the newest checkpoints of all groups of a data directory to another, and checks every block of it on the way.
+ * Copies the latest checkpoint of every group to another directory, verifying each block.
  *
- * <p>The source may be a running node: a checkpoint's files can be read as they were at its index however far the node has
- * gone. The copy holds no journal and no identity, so it can be a backup, and a data directory of a node that begins a new
- * life: one that has voted for nobody yet. Any thread; nothing of the source is changed.
+ * <p>The source may be a running node, because checkpoint files can be read as of their index despite later writes.
+ * The copy has no journal or identity, so it serves both as a backup and as the data directory of a new node that has
+ * never voted.
+ *
+ * <p>Thread-safe. Does not modify the source.
  */
 public final class CheckpointCopy {
-    /** Lies in a copy that is not whole: no node starts on it, and it is no backup. */
+    /** Name of the file that marks a copy as incomplete. Such a copy cannot be started or restored. */
     public static final String UNFINISHED = "copy.unfinished";
 
     private static final int FIRST_DATA_GROUP = 1;
@@ -42,22 +44,22 @@ public final class CheckpointCopy {
         ShardTable read(byte[] metadataState);
     }
 
-    /** Where a copy is written, and who is told of its steps. */
+    /** The destination of a copy, with its file system and step listener. */
     private record Target(Path data, CheckpointFiles files, CheckpointStep.Listener steps) {}
 
     /**
-     * What was copied or checked of one group.
+     * Describes one group's copied or verified checkpoint.
      *
-     * @param groupId     the group
-     * @param index       of the checkpoint
-     * @param term        of that entry
+     * @param groupId group id
+     * @param index last included log index
+     * @param term term of that entry
      * @param collections number of collections
-     * @param points      live points
-     * @param bytes       of the stores' files
+     * @param points number of live points
+     * @param bytes total size of the store files
      */
     public record Summary(int groupId, long index, long term, int collections, long points, long bytes) {}
 
-    /** Where the parts of a data directory lie. */
+    /** A group's directories within a data directory. */
     private record Home(Path manifests, Path collections) {
         static Home of(Path data, int groupId) {
             return new Home(
@@ -67,16 +69,15 @@ public final class CheckpointCopy {
     }
 
     /**
-     * Copies the newest checkpoint of every group.
+     * Copies the latest checkpoint of every group. A failed copy stays marked as unfinished.
      *
-     * @param from    data directory or backup
-     * @param to      must not exist, or be empty
-     * @param members the copy's members in place of those of the checkpoint; null to keep them
-     * @return what was copied, by ascending group id
-     * @throws GrapeException INVALID_CONFIGURATION if the target is not empty or a group of the source has no checkpoint;
-     *     BACK_PRESSURE if group 0's checkpoint is older than what a data group was told of the collections, or a shard moved
-     *     between the groups' checkpoints; DATA_CORRUPT,
-     *     naming file, offset, expected and actual; STORAGE_FULL. What was copied by then is marked as unfinished
+     * @param from source data directory or backup
+     * @param to target directory; must be empty or absent
+     * @param members membership to record in the copy, or null to keep the original
+     * @return a summary for each group, by ascending id
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the target is not empty or a group has no
+     *     checkpoint; {@code BACK_PRESSURE} if the checkpoints disagree on the catalog or shard ownership;
+     *     {@code DATA_CORRUPT} if verification fails; or {@code STORAGE_FULL}
      */
     public static List<Summary> copy(Path from, Path to, @Nullable Membership members, ShardTableReader tables) {
         return copy(from, to, members, tables, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
@@ -96,12 +97,11 @@ public final class CheckpointCopy {
             files.force(mark);
             files.forceDirectory(to);
         } catch (IOException ex) {
-            throw noRoom("cannot begin a copy in " + to, ex);
+            throw noRoom("cannot start a copy in " + to, ex);
         }
         steps.reached(CheckpointStep.COPY_BEGUN);
         List<Summary> copied = new ArrayList<>();
-        // Group 0 last: a collection that a data group has must be in its catalog, while the other way round is made
-        // good.
+        // Copy the metadata group last. Its catalog may be ahead of the data groups, but never behind them.
         for (int groupId : groups.reversed()) {
             copied.addFirst(copy(from, target, groupId, members));
         }
@@ -111,7 +111,7 @@ public final class CheckpointCopy {
             files.delete(mark);
             files.forceDirectory(to);
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot end the copy in " + to, ex);
+            throw CheckpointDirectory.failed("cannot finish the copy in " + to, ex);
         }
         steps.reached(CheckpointStep.COPIED);
         return copied;
@@ -121,16 +121,16 @@ public final class CheckpointCopy {
         return new FaultException(
                 FaultException.Severity.RETRY,
                 ErrorCode.STORAGE_FULL,
-                what + ": " + ex + ". Remove it and try again when there is room",
+                what + ": " + ex + ". Delete the partial copy, free disk space and retry",
                 ex);
     }
 
-    /** Returns the groups of a data directory or backup, ascending. */
+    /** Returns the group ids in a data directory or backup, in ascending order. */
     private static List<Integer> groups(Path from) {
         if (Files.exists(from.resolve(UNFINISHED))) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    from + " holds a part of a copy that did not end: it is no backup. Remove it and copy again");
+                    from + " contains an unfinished copy and is not a valid backup. Delete it and copy again");
         }
         Path checkpoints = from.resolve("checkpoints");
         if (!Files.isDirectory(checkpoints)) {
@@ -144,11 +144,11 @@ public final class CheckpointCopy {
                     .sorted()
                     .toList();
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot look into " + checkpoints, ex);
+            throw CheckpointDirectory.failed("cannot list " + checkpoints, ex);
         }
     }
 
-    /** Whether there is only room for a group, which may be made later: no manifest, and no store. */
+    /** Returns whether the directories are placeholders for a group that has not been created. */
     private static boolean isRoomOnly(Home home) {
         return isEmpty(home.manifests()) && isEmpty(home.collections());
     }
@@ -160,7 +160,7 @@ public final class CheckpointCopy {
         try (Stream<Path> found = Files.list(directory)) {
             return found.findAny().isEmpty();
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot look into " + directory, ex);
+            throw CheckpointDirectory.failed("cannot list " + directory, ex);
         }
     }
 
@@ -173,13 +173,12 @@ public final class CheckpointCopy {
             if (StateCodec.catalogRevision(newest(from, groupId).state()) > known) {
                 throw new GrapeException(
                         ErrorCode.BACK_PRESSURE,
-                        "the checkpoint of group " + groupId + " knows of a change of the collections that the one of "
-                                + "group " + groups.getFirst() + " does not have yet: try again in a second");
+                        "the checkpoint of group " + groupId + " has a newer catalog revision than that of group " + groups.getFirst() + "; retry in a second");
             }
         }
     }
 
-    /** A shard that moved between the checkpoints of two groups is in neither of them, or in both. */
+    /** Rejects checkpoints taken on either side of a migration, which would lose or duplicate the shard. */
     private static void requireOneOwner(Path from, List<Integer> groups, ShardTableReader tables) {
         byte[] metadata = StateCodec.commands(newest(from, groups.getFirst()).state());
         if (metadata.length == 0) {
@@ -193,10 +192,7 @@ public final class CheckpointCopy {
         if (contradiction != null) {
             throw new GrapeException(
                     ErrorCode.BACK_PRESSURE,
-                    "the checkpoints in " + from + " are of before and after a shard moved: " + contradiction
-                            + ". Try again when each group has taken another one, which is after "
-                            + "checkpoint.interval-s at the latest; what is here of a group that has left this node goes "
-                            + "when the node starts again");
+                    "the checkpoints in " + from + " span a shard migration: " + contradiction + ". Retry after each group's next checkpoint (within checkpoint.interval-s). " + "If a group has moved off this node, restart the node to delete its files");
         }
     }
 
@@ -206,7 +202,7 @@ public final class CheckpointCopy {
             try {
                 return copy(manifest, Home.of(from, groupId), to, members);
             } catch (VectorsException ex) {
-                // A running node may have taken a newer checkpoint and removed what only this one named.
+                // A running node may have taken a newer checkpoint and deleted this one's files.
                 if (attempt == ATTEMPTS || newest(from, groupId).index() == manifest.index()) {
                     throw new FaultException(
                             FaultException.Severity.FAIL_NODE,
@@ -221,9 +217,9 @@ public final class CheckpointCopy {
     }
 
     /**
-     * Returns the groups that own points of the cluster and are not in a backup, because the node that it is of does not hold them.
+     * Returns the groups that own shards but are absent from a backup because its node did not host them.
      *
-     * @throws GrapeException as {@link #copy}
+     * @throws GrapeException see {@link #copy}
      */
     public static List<Integer> missing(Path backup, ShardTableReader tables) {
         List<Integer> groups = groups(backup);
@@ -236,9 +232,9 @@ public final class CheckpointCopy {
     }
 
     /**
-     * Reads every block of the newest checkpoint of every group.
+     * Verifies every block in the latest checkpoint of every group.
      *
-     * @throws GrapeException as {@link #copy}
+     * @throws GrapeException see {@link #copy}
      */
     public static List<Summary> verify(Path data) {
         List<Integer> groups = groups(data);
@@ -267,12 +263,12 @@ public final class CheckpointCopy {
                     if (found.findAny().isPresent()) {
                         throw new GrapeException(
                                 ErrorCode.INVALID_CONFIGURATION,
-                                to + " is not empty: name a directory that does not exist, nothing is overwritten");
+                                to + " is not empty; specify a new or empty directory");
                     }
                 }
             }
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot look into " + to, ex);
+            throw CheckpointDirectory.failed("cannot list " + to, ex);
         }
     }
 
@@ -295,8 +291,7 @@ public final class CheckpointCopy {
     private static GrapeException noCheckpoint(Path where) {
         return new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                where + " holds no checkpoint: a node takes one when it is stopped cleanly, and by "
-                        + "checkpoint.entries, checkpoint.journal-mib and checkpoint.interval-s while it runs");
+                where + " contains no checkpoint. A node writes one on clean shutdown, and as configured by " + "checkpoint.entries, checkpoint.journal-mib and checkpoint.interval-s");
     }
 
     private static Summary copy(CheckpointManifest manifest, Home from, Target target, @Nullable Membership members)
@@ -318,7 +313,7 @@ public final class CheckpointCopy {
                 members == null ? manifest.membership() : encode(members),
                 manifest.state(),
                 List.copyOf(copied));
-        // Last, so that what was interrupted is no backup.
+        // Write the manifest last, so that an interrupted copy is never valid.
         new CheckpointDirectory(to.manifests(), to.collections(), target.files(), target.steps()).write(written);
         return summary(written);
     }
@@ -338,7 +333,7 @@ public final class CheckpointCopy {
                         throw CheckpointManifest.damaged(
                                 source.directory().resolve(source.fileName(file)),
                                 offset,
-                                "CRC32C 0x" + Integer.toHexString(store.checksums()[file][block]) + " of the block",
+                                "CRC32C 0x" + Integer.toHexString(store.checksums()[file][block]),
                                 "0x" + Integer.toHexString(actual));
                     }
                     disk.writeAt(path, reader.bytes(), offset);

@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-/** What the checkpoints of a group came to. Each figure has one writer; any thread may read a value a little old. */
+/** Checkpoint and snapshot statistics of one group. Any thread may read them; values may be slightly stale. */
 public final class CheckpointCounters {
     private volatile long taken;
     private volatile long failed;
@@ -22,12 +22,12 @@ public final class CheckpointCounters {
     private volatile boolean hasAny;
     private volatile long durableAtNs;
 
-    /** Returns checkpoints that became durable. */
+    /** Returns the number of checkpoints made durable. */
     public long taken() {
         return taken;
     }
 
-    /** Returns checkpoints that could not be written; the one before them stays. */
+    /** Returns the number of checkpoints and incoming snapshots that could not be written. */
     public long failed() {
         return failed;
     }
@@ -37,12 +37,12 @@ public final class CheckpointCounters {
         return lastIndex;
     }
 
-    /** Returns how long the newest took from capture to durable, nanoseconds. */
+    /** Returns the time taken to make the latest checkpoint durable. */
     public long lastDurationNs() {
         return lastDurationNs;
     }
 
-    /** Returns the longest such stall, nanoseconds. */
+    /** Returns the longest time for which a capture blocked the apply thread. */
     public long maxStallNs() {
         return maxStallNs;
     }
@@ -52,47 +52,47 @@ public final class CheckpointCounters {
         return manifestBytes;
     }
 
-    /** Returns snapshots that took the place of the state. */
+    /** Returns the number of snapshots installed. */
     public long installed() {
         return installed;
     }
 
-    /** Returns the bytes held of the snapshot that is arriving. */
+    /** Returns the progress of the incoming snapshot in bytes. */
     public long incomingBytes() {
         return incomingBytes;
     }
 
-    /** Returns the length of the snapshot that is arriving; 0 when none is. */
+    /** Returns the size of the incoming snapshot, or 0 if there is none. */
     public long incomingTotalBytes() {
         return incomingTotalBytes;
     }
 
-    /** Returns the bytes of snapshots that were not asked for because they were here already. */
+    /** Returns the snapshot bytes that were available locally and did not need to be transferred. */
     public long skippedBytes() {
         return skippedBytes;
     }
 
-    /** Returns the bytes of blocks that arrived whole. */
+    /** Returns the total size of the valid blocks received. */
     public long receivedBytes() {
         return receivedBytes;
     }
 
-    /** Returns the blocks that arrived with a wrong checksum. */
+    /** Returns the number of blocks received with a checksum mismatch. */
     public long rejectedBlocks() {
         return rejectedBlocks;
     }
 
-    /** Returns the bytes of snapshots sent to followers. */
+    /** Returns the snapshot bytes sent to followers. */
     public long sentBytes() {
         return sentBytes;
     }
 
-    /** Returns how often a chunk had to wait for the limit on the rate. */
+    /** Returns how many times the rate limit delayed a chunk. */
     public long throttled() {
         return throttled;
     }
 
-    /** Returns the followers that are being sent a snapshot now. */
+    /** Returns the number of followers currently receiving a snapshot. */
     public int sending() {
         return sending;
     }
@@ -103,12 +103,12 @@ public final class CheckpointCounters {
         }
     }
 
-    /** Returns whether the group lost something to damage and has not got it back yet. */
+    /** Returns whether the replica lost data to corruption and has not recovered it yet. */
     public boolean isUnderRepair() {
         return underRepair;
     }
 
-    /** Returns whether the group had left this node when it started. */
+    /** Returns whether this node had been removed from the group at startup. */
     boolean hasLeft() {
         return left;
     }
@@ -124,9 +124,9 @@ public final class CheckpointCounters {
     }
 
     /**
-     * Returns how long the newest checkpoint has been durable; 0 without one.
+     * Returns the time since the latest checkpoint became durable, or 0 if there is none.
      *
-     * @param nowNs of the clock that the checkpoints go by
+     * @param nowNs current time on the clock used for checkpoints
      */
     public long ageNs(long nowNs) {
         return hasAny ? Math.max(0, nowNs - durableAtNs) : 0;
@@ -141,7 +141,7 @@ public final class CheckpointCounters {
         maxStallNs = Math.max(maxStallNs, stallNs);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void durable(long index, long durationNs, long bytes) {
         lastIndex = index;
         lastDurationNs = durationNs;
@@ -149,12 +149,12 @@ public final class CheckpointCounters {
         taken++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countFailed() {
         failed++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countInstalled(long index) {
         lastIndex = index;
         installed++;
@@ -165,27 +165,27 @@ public final class CheckpointCounters {
         incomingTotalBytes = total;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countSkipped(long bytes) {
         skippedBytes += bytes;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countReceived(long bytes) {
         receivedBytes += bytes;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countRejectedBlock() {
         rejectedBlocks++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countSent(long bytes) {
         sentBytes += bytes;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countThrottled() {
         throttled++;
     }

@@ -23,10 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The manifests of one group: files named by index, the newest of which counts, and the collections' directories.
+ * Manages one group's checkpoint manifests, which are named by log index, and the store directories that they
+ * reference.
  *
- * <p>A manifest is written under another name, forced, renamed and its name forced; the one before it is removed only after
- * that. So there is always a whole one once there was a first. Any thread; one waits for the other.
+ * <p>A manifest is written to a temporary file, synced and renamed, and then the directory is synced. The previous
+ * manifest is deleted only afterwards, so a crash always leaves a valid one. Thread-safe.
  */
 final class CheckpointDirectory {
     static final String SUFFIX = ".checkpoint";
@@ -44,18 +45,18 @@ final class CheckpointDirectory {
     private boolean damaged;
 
     /**
-     * What lies in the directory.
+     * The result of scanning the manifests.
      *
-     * @param manifest     the newest that is whole, or null
-     * @param damage       of the newest one that is not, or null
-     * @param highestIndex of any, whole or not; 0 if there is none
+     * @param manifest the latest valid manifest, or null
+     * @param damage the error for the latest corrupt manifest encountered, or null
+     * @param highestIndex the highest index of any manifest, valid or not, or 0 if there is none
      */
     record Found(
             @Nullable CheckpointManifest manifest, @Nullable FaultException damage, long highestIndex) {}
 
     /**
-     * @param directory   of the manifests; made if missing
-     * @param collections of the group's stores, a directory each
+     * @param directory directory of the manifests; created if missing
+     * @param collections parent of the group's store directories; created if missing
      */
     CheckpointDirectory(Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener steps) {
         this.directory = directory;
@@ -66,7 +67,7 @@ final class CheckpointDirectory {
             files.makeDirectories(directory);
             files.makeDirectories(collections);
         } catch (IOException ex) {
-            throw failed("cannot make " + directory + " or " + collections, ex);
+            throw failed("cannot create " + directory + " or " + collections, ex);
         }
     }
 
@@ -78,17 +79,20 @@ final class CheckpointDirectory {
         return files;
     }
 
-    /** In 19 digits, so that names sort like numbers. By hand: the first use of a formatter takes a start 10 ms. */
+    /**
+     * Returns a manifest's path, zero-padded so that names sort numerically. Avoids {@code String.format}, which
+     * slows startup.
+     */
     Path path(long index) {
         String digits = Long.toString(index);
         return directory.resolve("0".repeat(19 - digits.length()) + digits + SUFFIX);
     }
 
     /**
-     * Returns the newest readable manifest, or null if there is none at all. A damaged one is passed over for an older one
-     * that is whole; the caller checks that the log still reaches it.
+     * Returns the latest valid manifest, or null if there are no manifests. Corrupt ones are skipped, so the caller
+     * must check that the log continues from the result.
      *
-     * @throws FaultException DATA_CORRUPT if there are manifests but none is whole
+     * @throws FaultException with {@code DATA_CORRUPT} if every manifest is corrupt
      */
     @Nullable
     CheckpointManifest newest() {
@@ -99,16 +103,16 @@ final class CheckpointDirectory {
         return found.manifest();
     }
 
-    /** Returns when a manifest was written, by the file system's clock. */
+    /** Returns the modification time of a manifest file. */
     long writtenAtMs(long index) {
         try {
             return Files.getLastModifiedTime(path(index)).toMillis();
         } catch (IOException ex) {
-            throw failed("cannot look at " + path(index), ex);
+            throw failed("cannot read the modification time of " + path(index), ex);
         }
     }
 
-    /** Reads the manifests, newest first, until one is whole. */
+    /** Reads the manifests from newest to oldest until one is valid. */
     synchronized Found find() {
         FaultException damage = null;
         List<Path> all = new ArrayList<>(list(SUFFIX));
@@ -124,7 +128,7 @@ final class CheckpointDirectory {
                 if (ex.code() != ErrorCode.DATA_CORRUPT) {
                     throw ex;
                 }
-                LOG.error("checkpoint damaged file={} text=\"{}\"", file, ex.getMessage());
+                LOG.error("Checkpoint corrupt: file={} error=\"{}\"", file, ex.getMessage());
                 damage = damage == null ? ex : damage;
             } catch (VectorsException ex) {
                 FaultException unreadable = unreadable(file, ex);
@@ -136,12 +140,14 @@ final class CheckpointDirectory {
         return new Found(null, damage, highest);
     }
 
-    /** What the disk does not give counts as damaged. Any other failure says nothing of the file, and the start is refused. */
+    /**
+     * Treats a media error as corruption. Other failures do not show that the file is corrupt, so they abort startup.
+     */
     private static FaultException unreadable(Path file, VectorsException cause) {
         if (cause.reason() != Reason.CORRUPT_FILE) {
             throw failed("cannot read " + file, cause);
         }
-        LOG.error("checkpoint unreadable file={} text=\"{}\"", file, cause.getMessage());
+        LOG.error("Checkpoint unreadable: file={} error=\"{}\"", file, cause.getMessage());
         return new FaultException(
                 FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, String.valueOf(cause.getMessage()), cause);
     }
@@ -162,17 +168,16 @@ final class CheckpointDirectory {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    new String(files.read(note), StandardCharsets.UTF_8) + "; found by an earlier process, noted in "
-                            + note,
+                    new String(files.read(note), StandardCharsets.UTF_8) + "; detected by an earlier process and recorded in " + note,
                     null);
         }
     }
 
     /**
-     * Remembers over a restart that the stores of the checkpoints here are damaged. None of them counts from here on: a newer one would
-     * only give the damage a good checksum.
+     * Durably marks all checkpoints as corrupt, and blocks new ones, which would give the corrupt data valid
+     * checksums.
      *
-     * @param damage naming file and offset; what goes wrong with the note is added to it
+     * @param damage describes the corruption; a failure to write the markers is added to it as suppressed
      */
     synchronized void noteDamage(FaultException damage) {
         damaged = true;
@@ -188,10 +193,10 @@ final class CheckpointDirectory {
     }
 
     /**
-     * Before anything runs: lets go of all manifests. What their stores hold stays for a snapshot to take blocks from, under
-     * names that no store is opened by.
+     * Deletes all manifests during startup. Store directories are renamed so that they are never opened, but an
+     * incoming snapshot can still reuse their blocks.
      *
-     * @param index of the newest that there was
+     * @param index index of the latest discarded checkpoint
      */
     synchronized void discardAll(long index) {
         try {
@@ -221,16 +226,15 @@ final class CheckpointDirectory {
             files.forceDirectory(collections);
             newestIndex = 0;
         } catch (IOException ex) {
-            throw failed("cannot set the damaged checkpoint aside in " + directory, ex);
+            throw failed("cannot discard the checkpoints in " + directory, ex);
         }
     }
 
     /**
-     * Makes a manifest the newest durable one.
+     * Durably writes a manifest as the latest checkpoint.
      *
-     * @return false if there is a newer one already, as after an install, or the stores are known to be damaged; then nothing
-     *     was written
-     * @throws FaultException RETRY and STORAGE_FULL if there is no room, and FAIL_NODE if a force failed
+     * @return false, without writing, if a checkpoint at least as recent exists or the stores are marked corrupt
+     * @throws FaultException with {@code RETRY} severity if the disk is full, or {@code FAIL_NODE} if a sync fails
      */
     synchronized boolean write(CheckpointManifest manifest) {
         if (damaged || manifest.index() <= newestIndex) {
@@ -241,7 +245,7 @@ final class CheckpointDirectory {
         return true;
     }
 
-    /** Writes and forces a manifest under a name that does not count. */
+    /** Writes and syncs a manifest under a temporary name, which recovery ignores. */
     synchronized void stage(CheckpointManifest manifest) {
         Path temporary = temporary(manifest.index());
         writeTemporary(temporary, manifest);
@@ -249,19 +253,19 @@ final class CheckpointDirectory {
         try {
             files.force(temporary);
         } catch (IOException ex) {
-            throw failed("cannot force the checkpoint " + temporary, ex);
+            throw failed("cannot sync checkpoint " + temporary, ex);
         }
         steps.reached(CheckpointStep.MANIFEST_FORCED);
     }
 
-    /** Gives a staged manifest the name that counts. */
+    /** Durably renames a staged manifest to its final name. */
     synchronized void publish(CheckpointManifest manifest) {
         try {
             files.rename(temporary(manifest.index()), path(manifest.index()));
             steps.reached(CheckpointStep.MANIFEST_RENAMED);
             files.forceDirectory(directory);
         } catch (IOException ex) {
-            throw failed("cannot name the checkpoint " + path(manifest.index()), ex);
+            throw failed("cannot publish checkpoint " + path(manifest.index()), ex);
         }
         newestIndex = manifest.index();
         steps.reached(CheckpointStep.MANIFEST_DURABLE);
@@ -275,7 +279,7 @@ final class CheckpointDirectory {
         try {
             files.write(temporary, manifest.encode());
         } catch (IOException ex) {
-            // Nothing was promised yet, so a full disk costs this checkpoint only.
+            // Nothing depends on this checkpoint yet, so a full disk is not fatal.
             FaultException fault = new FaultException(
                     FaultException.Severity.RETRY,
                     ErrorCode.STORAGE_FULL,
@@ -291,8 +295,8 @@ final class CheckpointDirectory {
     }
 
     /**
-     * Removes manifests other than the given one, what was left half written, and the directories of stores that were
-     * dropped before it. Directories of collections that came later, and of snapshots that are arriving, stay.
+     * Deletes other manifests, stale temporary files and the directories of stores dropped before the given
+     * checkpoint. Keeps the directories of newer collections and incoming snapshots.
      */
     synchronized void removeOthers(CheckpointManifest kept, Supplier<Set<String>> alsoInUse) {
         if (kept.index() < newestIndex) {
@@ -311,15 +315,15 @@ final class CheckpointDirectory {
                 }
             }
             for (Path file : list(TEMPORARY)) {
-                // A later one is of a snapshot that waits to be installed.
+                // A temporary file with a higher index belongs to a snapshot that awaits installation.
                 if (file.compareTo(temporary(kept.index())) <= 0) {
                     files.delete(file);
                 }
             }
-            // Directories only when the manifests that named them are gone for good.
+            // Make the manifest deletions durable before deleting the stores that they reference.
             files.forceDirectory(directory);
             List<Path> stores = stores();
-            // After the list was made: what is made later is not on it.
+            // Query the stores in use after listing, so that a concurrently created store is never deleted.
             Set<String> named = new HashSet<>(alsoInUse.get());
             kept.stores().forEach(store -> named.add(store.directoryName()));
             for (Path path : stores) {
@@ -330,7 +334,7 @@ final class CheckpointDirectory {
             }
             steps.reached(CheckpointStep.OLD_REMOVED);
         } catch (IOException ex) {
-            throw failed("cannot clean " + directory, ex);
+            throw failed("cannot delete obsolete checkpoint files in " + directory, ex);
         }
     }
 
@@ -345,7 +349,7 @@ final class CheckpointDirectory {
         return parts.group(2).equals("~") || Long.parseLong(parts.group(3)) <= index;
     }
 
-    /** Makes the place of a store that is begun, without what an earlier attempt may have left there. */
+    /** Returns the path for a new store, after deleting anything that an earlier attempt left there. */
     Path emptyStore(String name) {
         Path path = collections.resolve(name);
         if (Files.exists(path)) {
@@ -354,20 +358,22 @@ final class CheckpointDirectory {
         return path;
     }
 
-    /** Waits for a removal that is under way: it may have this on its list, and would take what is made here next. */
+    /**
+     * Synchronized to wait for a concurrent cleanup, which may have listed this path and would delete the new store.
+     */
     private synchronized void removeLeftover(Path path) {
         try {
             if (Files.exists(path)) {
                 files.delete(path);
             }
         } catch (IOException ex) {
-            throw failed("cannot clean " + path, ex);
+            throw failed("cannot delete " + path, ex);
         }
     }
 
     /**
-     * Before anything runs: removes what was left half written, and all directories of stores but the named ones and those
-     * of later snapshots, which may go on arriving.
+     * Deletes temporary files and unreferenced stores during startup. Keeps the stores of newer snapshots, whose
+     * transfer may resume.
      */
     void removeAllBut(Set<String> named, long index) {
         try {
@@ -382,11 +388,14 @@ final class CheckpointDirectory {
                 }
             }
         } catch (IOException ex) {
-            throw failed("cannot clean " + collections, ex);
+            throw failed("cannot delete unreferenced stores in " + collections, ex);
         }
     }
 
-    /** A death between the two removals of {@link #discardAll} leaves notes that a later checkpoint of the same index would be taken for. */
+    /**
+     * Deletes markers left by a crash during {@link #discardAll}, which would invalidate a later checkpoint with the
+     * same index.
+     */
     private void removeNotesOfNothing() throws IOException {
         Set<Path> noted = new HashSet<>();
         list(SUFFIX).forEach(manifest -> noted.add(note(manifest)));

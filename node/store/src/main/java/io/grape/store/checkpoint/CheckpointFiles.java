@@ -7,45 +7,49 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file system as checkpoints need it. Tests bring their own, to fail and to forget where real disks do. Any thread.
+ * The file system operations used by checkpoints, abstracted so that tests can inject faults. Implementations must be
+ * thread-safe.
  */
 interface CheckpointFiles {
-    /** Returns the files of a directory whose names end so, sorted by name; none if there is no such directory. */
+    /**
+     * Returns the files with the given suffix, sorted by name. Returns an empty list if the directory does not exist.
+     */
     List<Path> list(Path directory, String suffix) throws IOException;
 
     /**
-     * Returns a file's bytes.
+     * Reads an entire file.
      *
-     * @throws io.grape.vectors.model.VectorsException CORRUPT_FILE, naming file and offset, if the disk does not give them; IO_FAILED
-     *     if it is something else, and nothing is known of the file
+     * @throws io.grape.vectors.model.VectorsException with {@code CORRUPT_FILE} on a media error, or
+     *     {@code IO_FAILED} on other failures
      */
     byte[] read(Path file) throws IOException;
 
-    /** Makes a file, or replaces its bytes. */
+    /** Creates or overwrites a file. */
     void write(Path file, byte[] bytes) throws IOException;
 
-    /** Makes a directory and its parents; the names of new ones are durable. An existing one is fine. */
+    /** Durably creates a directory and its parents, unless they exist. */
     void makeDirectories(Path directory) throws IOException;
 
-    /** Writes all that remains of {@code bytes} at a position of a file, which is made if it is missing. */
+    /** Writes the remaining bytes at a file position, creating the file if necessary. */
     void writeAt(Path file, ByteBuffer bytes, long position) throws IOException;
 
     /**
-     * Makes durable what a store's files hold now, and their names.
+     * Syncs a store's files and their directory entries.
      *
-     * @throws io.grape.vectors.model.VectorsException IO_FAILED: final, as nobody knows what the disk holds then
+     * @throws io.grape.vectors.model.VectorsException with {@code IO_FAILED}, which is fatal because the disk
+     *     contents are then unknown
      */
     void forceStore(StoreImage image);
 
-    /** Makes a file's bytes durable. */
+    /** Syncs a file's contents. */
     void force(Path file) throws IOException;
 
-    /** Gives a file another name, in place of any file that has it. */
+    /** Atomically renames a file, replacing any existing target. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Makes the names in a directory durable. */
+    /** Syncs a directory's entries. */
     void forceDirectory(Path directory) throws IOException;
 
-    /** Removes a file, or a directory with all that is in it. */
+    /** Deletes a file or directory recursively. */
     void delete(Path path) throws IOException;
 }

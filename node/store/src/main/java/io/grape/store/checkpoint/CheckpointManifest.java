@@ -16,46 +16,46 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * All that a checkpoint holds beside the stores' files: enough to bring a group back to that index.
+ * The metadata that, together with the store files, restores a group to a log index.
  *
  * <pre>
  * Checkpoint v1, little-endian
  * offset  size  field            meaning
  *      0     8  magic            "GRAPECPT"
  *      8     4  formatVersion    1
- *     12     4  groupId          the group
- *     16     8  index            last entry that is part of the state
- *     24     8  term             of that entry
- *     32     4  length           bytes of the whole, trailer included
+ *     12     4  groupId          group id
+ *     16     8  index            last included log index
+ *     24     8  term             term of that entry
+ *     32     4  length           total length, including the trailing CRC
  *     36     4  membershipBytes  m
  *     40     4  stateBytes       s
  *     44     4  stores           number of store sections
- *     48     m  membership       GroupConfiguration message: the members as of index
- *      +     s  state            catalog and clients; see StateCodec
- *      +     *  stores           a section each, by ascending collection id
- *      +     4  crc              CRC32C of all before
+ *     48     m  membership       GroupConfiguration message as of index
+ *      +     s  state            catalog and deduplication state; see StateCodec
+ *      +     *  stores           one section per store, by ascending collection id
+ *      +     4  crc              CRC32C of all preceding bytes
  *
  * Store section
- *      0     4  collectionId     of the catalog
- *      4     4  dimension        components of a vector
- *      8     4  metric           the vector module's code
+ *      0     4  collectionId     id in the catalog
+ *      4     4  dimension        vector dimension
+ *      8     4  metric           metric code of the vectors module
  *     12     4  manifestBytes    t
- *     16     8  installedAt      0, or the index of the snapshot that the directory came with
- *     24     t  manifest         StoreManifest, with a checksum of its own
- *      +   4 b  crc              for each file, segments first: CRC32C of each MiB, the last one shorter
+ *     16     8  installedAt      origin of the store directory; see StoreSection
+ *     24     t  manifest         StoreManifest, which has its own checksum
+ *      +   4*b  crc              CRC32C per block (up to 1 MiB) of each file, segments first
  * </pre>
  *
- * @param groupId    the group
- * @param index      last entry that is part of the state
- * @param term       of that entry
- * @param membership members as of the index, as a GroupConfiguration message
- * @param state      catalog and clients
- * @param stores     one for each collection
+ * @param groupId group id
+ * @param index last included log index
+ * @param term term of that entry
+ * @param membership encoded {@code GroupConfiguration} as of the index
+ * @param state serialized catalog and deduplication state
+ * @param stores one section per collection
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed
+@SuppressWarnings("ArrayRecordComponent") // never modified
 public record CheckpointManifest(
         int groupId, long index, long term, byte[] membership, byte[] state, List<StoreSection> stores) {
-    /** Format that this version writes and reads. */
+    /** The only supported format version. */
     public static final int FORMAT_VERSION = 1;
 
     static final int HEADER_BYTES = 48;
@@ -64,7 +64,7 @@ public record CheckpointManifest(
     static final long MAGIC = 0x5450434550415247L; // "GRAPECPT"
     private static final int MAX_BYTES = 1 << 30;
 
-    /** Returns the bytes. */
+    /** Serializes the manifest. */
     public byte[] encode() {
         int length = HEADER_BYTES + membership.length + state.length + Integer.BYTES;
         List<byte[]> manifests = new ArrayList<>();
@@ -101,10 +101,10 @@ public record CheckpointManifest(
     }
 
     /**
-     * Reads a manifest.
+     * Decodes and validates a manifest.
      *
-     * @param path names where the bytes came from, for the message
-     * @throws FaultException DATA_CORRUPT or DATA_FORMAT_UNSUPPORTED, naming offset, expected and actual
+     * @param path source of the bytes, for error messages
+     * @throws FaultException with {@code DATA_CORRUPT} or {@code DATA_FORMAT_UNSUPPORTED}
      */
     public static CheckpointManifest decode(byte[] content, Path path) {
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
@@ -117,8 +117,7 @@ public record CheckpointManifest(
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    path + " has format " + version + ", this version reads " + FORMAT_VERSION
-                            + ": run the version that wrote it",
+                    path + " has unsupported format version " + version + ", expected " + FORMAT_VERSION + "; run the Grape version that wrote it",
                     null);
         }
         expect(path, LENGTH_OFFSET, content.length, bytes.getInt(LENGTH_OFFSET));
@@ -130,7 +129,7 @@ public record CheckpointManifest(
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    path + " passes its checksum but contradicts itself near offset " + bytes.position() + ": " + ex,
+                    path + " has a valid checksum but is malformed near offset " + bytes.position() + ": " + ex,
                     ex);
         }
     }
@@ -151,7 +150,7 @@ public record CheckpointManifest(
             sections.add(readSection(bytes, path));
         }
         if (bytes.remaining() != Integer.BYTES) {
-            throw new IllegalArgumentException(bytes.remaining() + " bytes are left");
+            throw new IllegalArgumentException("expected a 4-byte trailer, found " + bytes.remaining() + " bytes");
         }
         return new CheckpointManifest(groupId, index, term, membership, state, List.copyOf(sections));
     }
@@ -164,7 +163,7 @@ public record CheckpointManifest(
         long installedAt = bytes.getLong();
         StoreManifest manifest = StoreManifest.decode(take(bytes, manifestBytes), path);
         StoreImage image = StoreImage.of(path, shape, manifest);
-        // Each file has a block at the least.
+        // Every file has at least one checksum, which bounds the allocation below.
         if ((long) image.fileCount() * Integer.BYTES > bytes.remaining()) {
             throw new BufferUnderflowException();
         }
@@ -197,10 +196,10 @@ public record CheckpointManifest(
                 return metric;
             }
         }
-        throw new IllegalArgumentException("no metric has code " + code);
+        throw new IllegalArgumentException("unknown metric code " + code);
     }
 
-    /** Returns the length that a manifest's first bytes claim; 0 if they do not begin one, or one that is too long. */
+    /** Returns the length declared in a manifest header, or 0 if the magic number or length is invalid. */
     static int claimedLength(ByteBuffer header) {
         int length = header.order(ByteOrder.LITTLE_ENDIAN).getInt(LENGTH_OFFSET);
         boolean plausible = header.getLong(0) == MAGIC && length > HEADER_BYTES && length <= MAX_BYTES;
@@ -223,7 +222,7 @@ public record CheckpointManifest(
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                path + " is damaged at offset " + offset + ": expected " + expected + ", found " + actual,
+                path + " is corrupt at offset " + offset + ": expected " + expected + ", found " + actual,
                 null);
     }
 }

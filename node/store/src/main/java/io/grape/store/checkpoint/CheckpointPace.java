@@ -5,17 +5,19 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The pauses between the pieces that one checkpoint forces. They leave the disk to the journal, but only while the checkpoint is ahead of it: the
- * next one has to force what is written during this one, so at a fixed pace each would take longer than the last under a load above that pace,
- * and the journal, which cannot be compacted meanwhile, would grow for as long as the load lasts.
+ * Pauses between a checkpoint's syncs to leave disk bandwidth for the journal, but only while the checkpoint outpaces
+ * the journal.
  *
- * <p>Thread: the one that writes the checkpoint.
+ * <p>A fixed rate would be unstable. Each checkpoint must sync what was written during the previous one, so under a
+ * higher write rate checkpoints would take ever longer and the journal would grow without bound.
+ *
+ * <p>Confined to the thread that writes the checkpoint.
  */
 final class CheckpointPace implements IntConsumer {
-    /** For each byte, 10 ms after half a MiB. */
+    /** Equivalent to about 10 ms per 512 KiB. */
     private static final long PAUSE_NS = 20;
 
-    /** Bytes to force for each that the journal takes: the other half of the time is for checksums, and for catching up. */
+    /** Bytes to sync per byte written to the journal. The surplus leaves time for checksumming and catching up. */
     private static final int LEAD = 2;
 
     private final LongSupplier journalPosition;
@@ -24,10 +26,10 @@ final class CheckpointPace implements IntConsumer {
     private long forcedBytes;
 
     /**
-     * Begins a checkpoint.
+     * Creates the throttle for one checkpoint.
      *
-     * @param journalPosition bytes that the journal has taken, of all groups
-     * @param pause           takes nanoseconds
+     * @param journalPosition total bytes written to the journal by all groups
+     * @param pause sleeps for the given number of nanoseconds
      */
     CheckpointPace(LongSupplier journalPosition, LongConsumer pause) {
         this.journalPosition = journalPosition;
@@ -35,7 +37,7 @@ final class CheckpointPace implements IntConsumer {
         this.beginPosition = journalPosition.getAsLong();
     }
 
-    /** Hears that a piece of so many bytes was forced, and pauses if there is time for it. */
+    /** Records synced bytes, and pauses if the checkpoint is far enough ahead of the journal. */
     @Override
     public void accept(int bytes) {
         forcedBytes += bytes;

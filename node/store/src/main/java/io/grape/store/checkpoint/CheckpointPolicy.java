@@ -1,48 +1,48 @@
 package io.grape.store.checkpoint;
 
 /**
- * When a checkpoint is taken, and how much of the log stays behind it.
+ * Determines when to take a checkpoint and how much of the log to retain. Thresholds count from the previous
+ * checkpoint.
  *
- * @param entries         entries applied since the last one from which another is due
- * @param journalBytes    bytes written to the journal since then from which another is due
- * @param intervalNs      time since then after which another is due if more was applied than the passing of time
- * @param minIntervalNs   least time between the begins of two, so that forces never follow one another without a pause
- * @param trailing        what is kept in the log although the checkpoint covers it, for followers that are a little behind
+ * @param entries number of applied entries that triggers a checkpoint
+ * @param journalBytes journal growth that triggers a checkpoint
+ * @param intervalNs time that triggers a checkpoint, if entries other than {@code TimeAdvance} were applied
+ * @param minIntervalNs minimum time between checkpoint starts, which prevents back-to-back syncs
+ * @param trailing log retained before the checkpoint index for slightly lagging followers
  */
 public record CheckpointPolicy(
         long entries, long journalBytes, long intervalNs, long minIntervalNs, Trailing trailing) {
-    /** So many groups have limits of their own. */
+    /** Number of distinct stagger offsets. */
     private static final int PLACES = 1024;
 
-    /** Of the limits, what the last of them lacks. */
+    /** Maximum fraction by which staggering lowers a threshold. */
     private static final double SPREAD = 1.0 / 3;
 
     /**
-     * The lesser of both.
+     * Limits the log retained before a checkpoint. The smaller limit applies.
      *
-     * @param entries      that stay
-     * @param journalBytes that stay, what other groups wrote between them included
+     * @param entries maximum number of entries
+     * @param journalBytes maximum journal span, including interleaved records of other groups
      */
     public record Trailing(long entries, long journalBytes) {
-        /** Checks the values. */
+        /** Validates the limits. */
         public Trailing {
             if (entries < 0 || journalBytes < 0) {
-                throw new IllegalArgumentException("what stays cannot be negative: " + entries + ", " + journalBytes);
+                throw new IllegalArgumentException("trailing limits must not be negative: entries=" + entries + ", journalBytes=" + journalBytes);
             }
         }
     }
 
-    /** Checks the values. */
+    /** Validates the thresholds. */
     public CheckpointPolicy {
         if (entries < 1 || journalBytes < 1 || intervalNs < 1 || minIntervalNs < 0) {
-            throw new IllegalArgumentException("a checkpoint policy takes positive numbers: " + entries + ", "
-                    + journalBytes + ", " + intervalNs + ", " + minIntervalNs);
+            throw new IllegalArgumentException("checkpoint thresholds must be positive and minIntervalNs non-negative: entries=" + entries + ", journalBytes=" + journalBytes + ", intervalNs=" + intervalNs + ", minIntervalNs=" + minIntervalNs);
         }
     }
 
     /**
-     * Returns the policy of one group. All groups of a node count the same time and the same journal, so with the same limits they would force
-     * their files at the same moment. Each comes a little sooner than the one before it, and none later than this policy says (docs/adr/0109).
+     * Returns this policy with thresholds lowered slightly according to the group id. A node's groups share a clock
+     * and a journal, so equal thresholds would make them all sync at once.
      */
     public CheckpointPolicy staggered(int groupId) {
         double sooner = SPREAD * (groupId % PLACES) / PLACES;
@@ -54,14 +54,14 @@ public record CheckpointPolicy(
                 trailing);
     }
 
-    /** Whether a checkpoint is due. */
+    /** Returns whether a checkpoint is due. */
     boolean isDue(long entriesSince, long bytesSince, long nsSince) {
         return entriesSince > 0
                 && nsSince >= minIntervalNs
                 && (isLong(entriesSince, bytesSince) || nsSince >= intervalNs);
     }
 
-    /** Whether the log since the last checkpoint is reason enough for another, whatever it holds. */
+    /** Returns whether log growth alone requires a checkpoint, regardless of the entry types. */
     boolean isLong(long entriesSince, long bytesSince) {
         return entriesSince >= entries || bytesSince >= journalBytes;
     }

@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a group's state back to its newest checkpoint, before anything runs: what follows is replayed from the log.
+ * Restores a group's latest checkpoint during startup. Later entries are then replayed from the log.
  *
- * <p>The manifest's checksum is always checked here; the stores' blocks are checked afterwards by
- * {@link CheckpointVerifier}, so that the time of a start does not grow with the data.
+ * <p>Only the manifest's checksum is verified here. {@link CheckpointVerifier} checks the store blocks later, so that
+ * startup time does not depend on the data size.
  */
 final class CheckpointRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointRecovery.class);
@@ -36,15 +36,15 @@ final class CheckpointRecovery {
     }
 
     /**
-     * Loads the newest checkpoint into an empty state machine and removes what it does not name.
+     * Loads the latest checkpoint into an empty state machine and deletes unreferenced files.
      *
-     * <p>One that is damaged is done without where that loses nothing: if the log holds everything it is replayed from its
-     * first entry; if there are peers the group begins anew and takes its state from them.
+     * <p>A corrupt checkpoint is discarded if no data would be lost, because either the full log can be replayed or
+     * peers can supply the state.
      *
-     * @param log   of the group; must reach the checkpoint
-     * @param anew  lets the log begin anew under repair, given the index of what was lost; null without peers
-     * @return the checkpoint, or null if there is none and the log holds everything, or will get it
-     * @throws FaultException DATA_CORRUPT, naming file, offset, expected and actual; nothing was removed then
+     * @param log the group's log, which must continue from the checkpoint
+     * @param anew given the lost index, resets the log and marks it as under repair; null if there are no peers
+     * @return the checkpoint, or null if the state must come from the log or from peers
+     * @throws FaultException with {@code DATA_CORRUPT} if recovery is impossible; no files are deleted in that case
      */
     @Nullable
     Checkpoint recover(StateMachine machine, RaftLog log, @Nullable LongConsumer anew) {
@@ -63,7 +63,7 @@ final class CheckpointRecovery {
     private void doWithout(long index, RaftLog log, @Nullable LongConsumer anew, FaultException damage) {
         if (log.firstIndex() == 1 && log.lastIndex() >= index) {
             LOG.error(
-                    "checkpoint given up file={}: the log holds everything and is replayed; check this disk. text=\"{}\"",
+                    "Checkpoint discarded: file={} error=\"{}\". Replaying the full log; check the disk",
                     directory.path(index),
                     damage.getMessage());
             directory.discardAll(index);
@@ -74,18 +74,14 @@ final class CheckpointRecovery {
             throw new FaultException(
                     damage.severity(),
                     damage.code(),
-                    damage.getMessage()
-                            + ". This node has no peers to take its state from, and its log begins with entry "
-                            + log.firstIndex() + ": restore a backup to an empty directory with './grape restore', and "
-                            + "check this disk. Nothing was changed",
+                    damage.getMessage() + ". This node has no peers to recover from, and its log starts at entry " + log.firstIndex() + ". Check the disk and restore a backup to an empty directory with './grape restore'. " + "No files were changed",
                     damage);
         }
         LOG.error(
-                "checkpoint given up file={}: this replica takes the state from the other members, and neither votes nor"
-                        + " leads until then; check this disk. text=\"{}\"",
+                "Checkpoint discarded: file={} error=\"{}\". This replica will not vote or lead " + "until it has recovered from its peers; check the disk",
                 directory.path(index),
                 damage.getMessage());
-        // The log first: a death after it finds the damage once more, one before it too.
+        // Reset the log first, so that a restart after a crash here detects the corruption again.
         anew.accept(index);
         directory.discardAll(index);
     }
@@ -100,10 +96,7 @@ final class CheckpointRecovery {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    (found.damage() == null ? "" : found.damage().getMessage() + "; ") + "the log begins with entry "
-                            + log.firstIndex() + ", the newest readable checkpoint " + directory.path(index)
-                            + " ends with entry " + index + ": entries " + (index + 1) + " to "
-                            + (log.firstIndex() - 1) + " are in neither",
+                    (found.damage() == null ? "" : found.damage().getMessage() + "; ") + "the log starts at entry " + log.firstIndex() + ", but the latest valid checkpoint " + directory.path(index) + " ends at entry " + index + ": entries " + (index + 1) + " to " + (log.firstIndex() - 1) + " are missing",
                     found.damage());
         }
         if (manifest == null) {
@@ -116,7 +109,7 @@ final class CheckpointRecovery {
         directory.removeAllBut(named, index);
         machine.load(manifest.index(), manifest.state(), id -> stores.getOrDefault(id, NoStore.INSTANCE));
         LOG.info(
-                "checkpoint loaded group={} index={} term={} collections={} points={}",
+                "Checkpoint loaded: group={} index={} term={} collections={} points={}",
                 manifest.groupId(),
                 manifest.index(),
                 manifest.term(),
@@ -125,7 +118,7 @@ final class CheckpointRecovery {
         return Checkpoint.of(manifest);
     }
 
-    /** Opens every store of a manifest, or none. */
+    /** Opens all stores in a manifest. On failure, closes those already opened. */
     Map<Integer, CollectionStore> open(CheckpointManifest manifest) {
         Map<Integer, CollectionStore> stores = new TreeMap<>();
         try {
@@ -134,7 +127,7 @@ final class CheckpointRecovery {
                         section.collectionId(),
                         opener.open(directory.collections().resolve(section.directoryName()), section));
             }
-            // The JVM tells of a page that was not there at the next safepoint: this is one.
+            // The JVM reports a fault on a mapped page at the next safepoint, so trigger one here.
             LockSupport.parkNanos(1);
             return stores;
         } catch (InternalError ex) {
@@ -149,7 +142,10 @@ final class CheckpointRecovery {
         }
     }
 
-    /** A load from a mapping met a page that the disk does not give. Only where reads find it, too, is it damage of that file. */
+    /**
+     * Rereads the files after a fault on a mapped page. Reports corruption only if the reads confirm it, and
+     * otherwise rethrows.
+     */
     private FaultException unreadable(CheckpointManifest manifest, InternalError cause) {
         try {
             for (StoreSection section : manifest.stores()) {

@@ -9,13 +9,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads and buffers that the groups of a node share for checkpoints and snapshots. All groups take a checkpoint when the node stops, and
- * a node may have a thousand: what they take must not grow with their number.
+ * Threads and buffers that a node's groups share for checkpoints and snapshots. Sharing bounds resource use when many
+ * groups checkpoint at once, as they do on shutdown.
  *
- * <p>Any thread. Close it after the groups.
+ * <p>Thread-safe. Close it after the groups.
  */
 public final class CheckpointResources implements AutoCloseable {
-    /** Checkpoints that are written at a time; as many are verified. */
+    /** Maximum number of concurrent checkpoint writes, and separately of verifications. */
     static final int AT_A_TIME = 4;
 
     private static final long IDLE_S = 5;
@@ -26,19 +26,18 @@ public final class CheckpointResources implements AutoCloseable {
     private final ExecutorService verifiers;
 
     /**
-     * @param sending what the node spends on sending snapshots
-     * @param name    how the names of the threads begin
+     * @param sending node-wide limits on sending snapshots
+     * @param name prefix for thread names
      */
     public CheckpointResources(SendLimits sending, String name) {
         this.sending = sending;
         this.blocks = new BlockBuffers(sending.streams());
-        // These stay: whoever gives work to a pool waits until a new thread runs, and here that is the thread that
-        // applies.
+        // Keep these threads alive, because starting one would block the apply thread that submits the task.
         this.writers = Executors.newFixedThreadPool(AT_A_TIME, Processors.unboundThreads(name + "-checkpoints"));
         this.verifiers = threads(AT_A_TIME, name + "-verifier");
     }
 
-    /** Returns threads that begin with their work, and end when they have had none for a while. */
+    /** Creates a pool whose threads start on demand and exit when idle. */
     static ExecutorService threads(int count, String name) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 count, count, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Processors.unboundThreads(name));
@@ -50,7 +49,7 @@ public final class CheckpointResources implements AutoCloseable {
         return sending;
     }
 
-    /** For the pipeline's thread. */
+    /** Returns the block cache. Pipeline thread only. */
     BlockBuffers blocks() {
         return blocks;
     }
@@ -63,7 +62,7 @@ public final class CheckpointResources implements AutoCloseable {
         return verifiers;
     }
 
-    /** Does not wait: each group has waited for its own work. */
+    /** Shuts the pools down without waiting, since each group has already awaited its own tasks. */
     @Override
     public void close() {
         writers.shutdown();

@@ -1,54 +1,54 @@
 package io.grape.store.checkpoint;
 
 /**
- * The moments of a checkpoint, an install, a compaction and a copy between which a process may die, in their order. What each one
- * leaves behind is the subject of the crash tests; docs/spec/checkpoint.md says what a start makes of it.
+ * The ordered steps of checkpointing, log compaction, snapshot installation and backup. Tests inject crashes at these
+ * points. Recovery is described in {@code docs/design/durability.md}.
  */
 public enum CheckpointStep {
-    /** 1: the apply thread has captured catalog, clients and the stores' counts. */
+    /** The apply thread has captured the catalog, deduplication state and store sizes. */
     CAPTURED,
-    /** 2: the stores' files are forced. */
+    /** The store files are synced. */
     STORES_FORCED,
-    /** 3: checksums of all blocks are known. */
+    /** All block checksums are computed. */
     CHECKSUMMED,
-    /** 4: the manifest is written under its temporary name. */
+    /** The manifest is written under its temporary name. */
     MANIFEST_WRITTEN,
-    /** 5: and forced. */
+    /** The temporary manifest is synced. */
     MANIFEST_FORCED,
-    /** 6: it has its name. */
+    /** The manifest is renamed to its final name. */
     MANIFEST_RENAMED,
-    /** 7: the name is durable: from here on this is the newest checkpoint. */
+    /** The rename is durable, which makes this the latest checkpoint. */
     MANIFEST_DURABLE,
-    /** 8: older manifests are removed, and directories that none names. */
+    /** Older manifests and unreferenced store directories are deleted. */
     OLD_REMOVED,
-    /** 9: the snapshot mark is staged in the journal. */
+    /** The snapshot marker is staged in the journal. */
     COMPACTED,
-    /** 10: a snapshot's manifest has arrived. */
+    /** A snapshot's manifest has been received. */
     INCOMING_MANIFEST,
-    /** 11: one of its blocks has arrived. */
+    /** A snapshot block has been received and written. */
     INCOMING_BLOCK,
-    /** 12: all have, and are forced. */
+    /** All snapshot blocks are received and synced. */
     INCOMING_FORCED,
-    /** 13: its stores are open, its manifest is the newest durable one. */
+    /** The snapshot's stores are open, and its manifest is the latest durable checkpoint. */
     INSTALLED,
-    /** 14: the apply thread has swapped the state. */
+    /** The apply thread has switched to the snapshot's state. */
     SWAPPED,
-    /** 15: the directory of a backup or restore is there, marked as unfinished. */
+    /** The target directory of a backup or restore exists and is marked as unfinished. */
     COPY_BEGUN,
-    /** 16: a block has been copied. */
+    /** A block has been copied. */
     COPIED_BLOCK,
-    /** 17: a store is copied, and forced; the manifest follows with steps 4 to 7. */
+    /** A store is copied and synced. The manifest steps follow the group's last store. */
     COPIED_STORE,
-    /** 18: all groups are, and the mark is gone. */
+    /** All groups are copied, and the unfinished marker is deleted. */
     COPIED;
 
-    /** What a test does at a step, for instance throw. Called on the thread that took the step. */
+    /** A test hook, called on the thread that completed the step. It may throw to simulate a crash. */
     @FunctionalInterface
     public interface Listener {
-        /** Nothing happens at any step. */
+        /** Does nothing. */
         Listener NONE = step -> {};
 
-        /** The step is done. */
+        /** Called after a step completes. */
         void reached(CheckpointStep step);
     }
 }

@@ -12,25 +12,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares every block of the checkpoint that a start found with its checksum: beside the running node and with pauses, or at
- * once when the next checkpoint is to take its place. For that one is summed up from the same files: it would give damage a
- * good checksum.
+ * Verifies every block of the checkpoint loaded at startup. Verification is normally throttled in the background, but
+ * must finish before the next checkpoint, which would otherwise give corrupt data valid checksums.
  *
- * <p>A difference is noted, so that the next start knows of it, and thrown: the owner stops the node. Any thread.
+ * <p>A mismatch is recorded on disk for the next startup and thrown, which stops the node. Thread-safe.
  */
 final class CheckpointVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointVerifier.class);
 
-    /** A MiB takes about 0.3 ms, so this leaves most of a core to others. */
+    /** Pause per block. Verifying a block takes about 0.3 ms, so this uses a small share of one core. */
     private static final long PAUSE_NS = 2_000_000;
 
     private final @Nullable CheckpointManifest manifest;
     private final CheckpointDirectory directory;
     private volatile boolean done;
 
-    /**
-     * @param manifest what the start found, or null
-     */
+    /** @param manifest the recovered manifest, or null if there is nothing to verify */
     CheckpointVerifier(@Nullable CheckpointManifest manifest, CheckpointDirectory directory) {
         this.manifest = manifest;
         this.directory = directory;
@@ -38,31 +35,31 @@ final class CheckpointVerifier {
     }
 
     /**
-     * With pauses.
+     * Verifies the checkpoint, pausing after each block.
      *
-     * @param stopped ends it early
-     * @throws FaultException DATA_CORRUPT, naming file, offset, expected and actual
+     * @param stopped returns true to stop early
+     * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
     void verifySlowly(BooleanSupplier stopped) {
         verify(stopped, () -> LockSupport.parkNanos(PAUSE_NS));
     }
 
-    /** At once, unless it is done already; throws as {@link #verifySlowly}. */
+    /** Verifies at full speed, unless already verified. Fails like {@link #verifySlowly}. */
     void requireVerified() {
         isVerified(() -> false);
     }
 
     /**
-     * As {@link #requireVerified}, if there is time for it.
+     * Like {@link #requireVerified}, but can be cancelled.
      *
-     * @return whether all was read and is right
+     * @return whether verification completed
      */
     boolean isVerified(BooleanSupplier stopped) {
         verify(stopped, () -> {});
         return done;
     }
 
-    /** What the apply thread stumbled over, as damage with its place; noted. */
+    /** Locates and records corruption that the apply thread encountered, and returns the exception to throw. */
     FaultException blame(VectorsException found) {
         try {
             requireVerified();
@@ -72,7 +69,7 @@ final class CheckpointVerifier {
         return noted(found);
     }
 
-    /** A snapshot has taken the place of the state: what it came from is of no use any more. */
+    /** Cancels verification because a snapshot has replaced the recovered state. */
     void supersede() {
         done = true;
     }
@@ -104,7 +101,7 @@ final class CheckpointVerifier {
             throw damage;
         } catch (VectorsException ex) {
             if (done) {
-                // Its files may be removed from then on.
+                // The checkpoint is already verified or superseded, so its files may have been deleted.
                 return;
             }
             if (ex.reason() != Reason.CORRUPT_FILE) {
@@ -113,7 +110,7 @@ final class CheckpointVerifier {
             throw noted(ex);
         }
         done = true;
-        LOG.info("checkpoint verified group={} index={}", recovered.groupId(), recovered.index());
+        LOG.info("Checkpoint verified: group={} index={}", recovered.groupId(), recovered.index());
     }
 
     private boolean goesOn(BooleanSupplier stopped, Runnable pause) {

@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a captured state durable: forces the stores' files, sums them up, writes the manifest; then removes what it replaces.
+ * Makes a captured state durable by syncing and checksumming the store files and then writing the manifest. The
+ * stores accept writes throughout.
  *
- * <p>The stores go on meanwhile. Thread: the checkpointer's, or any one when nothing else runs.
+ * <p>{@link Checkpointer} serializes the writes.
  */
 final class CheckpointWriter {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
-    /** Pause for each byte that was read and summed up, 1 ms after a MiB: a processor is left to those who have clients waiting. */
+    /** Pause per checksummed byte (about 1 ms per MiB), which leaves CPU time for client requests. */
     private static final long READ_PAUSE_NS = 1;
 
     private final CheckpointDirectory directory;
@@ -32,8 +33,8 @@ final class CheckpointWriter {
     private final LongSupplier journalPosition;
 
     /**
-     * @param before of the checkpoint that the first one takes the place of
-     * @param journalPosition bytes that the journal has taken; asked by the thread that writes
+     * @param before verifies the recovered checkpoint before it is replaced
+     * @param journalPosition total bytes written to the journal; called on the writing thread
      */
     CheckpointWriter(
             CheckpointDirectory directory,
@@ -47,21 +48,21 @@ final class CheckpointWriter {
     }
 
     /**
-     * Writes a checkpoint, in no more hurry than the journal asks for ({@link CheckpointPace}).
+     * Writes a checkpoint, throttled by {@link CheckpointPace}.
      *
-     * @param newest    durable one, or null
-     * @param hasNoTime ends the check of the one before
-     * @param pause     takes nanoseconds of a pause, which it leaves out when the node stops
-     * @return the checkpoint, or null if a newer one was installed meanwhile, or there was no time
-     * @throws FaultException RETRY if there is no room: the one before stays; FAIL_NODE if a force failed, or the one before
-     *     turns out to be damaged
+     * @param newest the latest durable checkpoint, or null
+     * @param hasNoTime returns true to cancel verification of the recovered checkpoint
+     * @param pause sleeps for the given number of nanoseconds, except during shutdown
+     * @return the checkpoint, or null if it was superseded or verification was cancelled
+     * @throws FaultException with {@code RETRY} severity if the disk is full, which keeps the previous checkpoint; or
+     *     {@code FAIL_NODE} if a sync fails or the previous checkpoint is corrupt
      */
     @Nullable
     Checkpoint write(StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier hasNoTime, LongConsumer pause) {
         steps.reached(CheckpointStep.CAPTURED);
         if (!before.isVerified(hasNoTime)) {
             LOG.info(
-                    "checkpoint not taken index={}: the one before it is not checked yet, and the node stops",
+                    "Checkpoint skipped at shutdown because the previous one is not verified yet: index={}",
                     capture.index());
             return null;
         }
@@ -99,15 +100,16 @@ final class CheckpointWriter {
     }
 
     /**
-     * Removes what a checkpoint replaces. Only once everybody finds it: whoever takes up the one before it until then names that as in use.
+     * Deletes the files that a checkpoint makes obsolete. Call only after publishing it, so that any reader of the
+     * previous checkpoint has registered its directories as in use.
      *
-     * @param alsoInUse directories of stores that are open, or that a stream to a follower still reads
+     * @param alsoInUse directories of stores that are open or being streamed to a follower
      */
     void removeReplaced(Checkpoint written, Supplier<Set<String>> alsoInUse) {
         directory.removeOthers(written.manifest(), alsoInUse);
     }
 
-    /** What is on disk of a store already. */
+    /** Returns the store's section in the latest checkpoint, or null. */
     private static @Nullable StoreSection durable(@Nullable Checkpoint newest, StoreSection store) {
         if (newest != null) {
             for (StoreSection known : newest.manifest().stores()) {
@@ -119,17 +121,17 @@ final class CheckpointWriter {
         return null;
     }
 
-    /** A snapshot is the newest checkpoint. Any thread. */
+    /** Records that an installed snapshot is now the latest checkpoint. Thread-safe. */
     void installed() {
         before.supersede();
     }
 
-    /** A store's directory may be new since the last checkpoint. */
+    /** Makes the store directories created since the last checkpoint durable. */
     private void forceNames() {
         try {
             directory.files().forceDirectory(directory.collections());
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot force " + directory.collections(), ex);
+            throw CheckpointDirectory.failed("cannot sync " + directory.collections(), ex);
         }
     }
 }

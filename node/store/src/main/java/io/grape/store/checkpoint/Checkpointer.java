@@ -21,18 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes captured states of a group durable and prepares snapshots that arrive, one after the other, as if on one thread. Checkpoints are
- * written by threads that all groups share. Those of group 0, and snapshots, have one of the group's own.
+ * Runs a group's checkpoint writes and snapshot preparation serially in the background. Data group checkpoints use a
+ * shared pool; metadata checkpoints and snapshots use a dedicated thread.
  *
- * <p>Methods are for any thread unless they say otherwise. A failure that leaves the disk unknown goes to the owner, who
- * stops the node; a checkpoint that finds no room is given up, and the next one tries again.
+ * <p>A failure that leaves the disk state unknown is passed to the failure handler, which stops the node. A full disk
+ * fails only the current checkpoint. Thread-safe unless noted otherwise.
  */
 final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long CLOSE_TIMEOUT_S = 60;
     private static final int METADATA_GROUP = 0;
 
-    /** What a stop spends on the check that its checkpoint would have to wait for; without it the next start replays more. */
+    /**
+     * Maximum wait for verification on shutdown. After that the final checkpoint is skipped, and the next startup
+     * replays more of the log.
+     */
     private static final long CLOSE_CHECK_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final CheckpointWriter writer;
@@ -50,13 +53,13 @@ final class Checkpointer implements AutoCloseable {
     private volatile long closingNs;
     private volatile boolean closing;
 
-    /** Of the last checkpoint that was written here, not installed. */
+    /** Index of the last locally written checkpoint, excluding installed snapshots. */
     private volatile long writtenIndex;
 
-    /** What was given last; guarded by this. */
+    /** The most recently submitted task. Guarded by {@code this}. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
 
-    /** @param openStores names the directories that must stay, whatever a checkpoint names */
+    /** @param openStores supplies the directories to keep even if no checkpoint references them */
     Checkpointer(
             CheckpointWriter writer,
             Supplier<Set<String>> openStores,
@@ -93,7 +96,7 @@ final class Checkpointer implements AutoCloseable {
         return known == null ? 0 : known.index();
     }
 
-    /** Asks for a checkpoint as soon as one can be taken, whether it is due or not. */
+    /** Requests a checkpoint as soon as possible, regardless of the policy. */
     void request() {
         requested = true;
     }
@@ -102,14 +105,14 @@ final class Checkpointer implements AutoCloseable {
         return requested;
     }
 
-    /** Whether a captured state would be taken at once. */
+    /** Returns whether no checkpoint is queued or being written. */
     boolean isIdle() {
         return !busy.get();
     }
 
     /**
-     * Names the checkpoint that followers may still be reading: its directories stay. Those that only the one before it kept go now, and not
-     * with another checkpoint, to which a node that refuses writes might never come. Pipeline thread.
+     * Protects the directories of the checkpoint that followers may read. Directories retained only for the previous
+     * one are deleted now, because a node that rejects writes may never checkpoint again. Pipeline thread only.
      */
     void streams(@Nullable Checkpoint checkpoint) {
         Checkpoint before = streamed;
@@ -121,7 +124,7 @@ final class Checkpointer implements AutoCloseable {
         }
     }
 
-    /** Makes a captured state durable. */
+    /** Schedules a captured state to be made durable. */
     void submit(StateCapture capture) {
         busy.set(true);
         requested = false;
@@ -151,7 +154,7 @@ final class Checkpointer implements AutoCloseable {
                 throw ex;
             }
             counters.countFailed();
-            LOG.error("checkpoint not written index={} text=\"{}\"", capture.index(), ex.getMessage());
+            LOG.error("Checkpoint failed: index={} error=\"{}\"", capture.index(), ex.getMessage());
         }
     }
 
@@ -177,7 +180,7 @@ final class Checkpointer implements AutoCloseable {
         }
     }
 
-    /** An installed snapshot is the newest checkpoint. Pipeline thread. */
+    /** Makes an installed snapshot the latest checkpoint. Pipeline thread only. */
     void installed(Checkpoint checkpoint) {
         newest = checkpoint;
         writer.installed();
@@ -185,18 +188,18 @@ final class Checkpointer implements AutoCloseable {
         counters.durableSince(clock.nanoTime());
     }
 
-    /** Whether nothing is begun any more, and nobody waits longer than must be. */
+    /** Returns whether shutdown has started, so that tasks should stop waiting. */
     boolean isClosing() {
         return closing;
     }
 
-    /** Runs something after what was given before. */
+    /** Runs a task after all previously submitted tasks. */
     void run(Runnable work) {
         run(thread, work);
     }
 
     private synchronized void run(Executor executor, Runnable work) {
-        // Also where no thread could be started for it.
+        // This also reports a failure to start the executor's thread.
         last = last.thenRunAsync(work, executor).handle((_, failure) -> {
             if (failure != null) {
                 onFailure.accept(Objects.requireNonNullElse(failure.getCause(), failure));
@@ -205,7 +208,7 @@ final class Checkpointer implements AutoCloseable {
         });
     }
 
-    /** The node stops: no more pauses, which the groups that are closed before this one would wait for. */
+    /** Disables throttling for shutdown, so that other groups do not wait for this group's pauses. */
     void hurry() {
         if (!closing) {
             closingNs = clock.nanoTime();
@@ -217,16 +220,16 @@ final class Checkpointer implements AutoCloseable {
         return last;
     }
 
-    /** Finishes what was submitted. */
+    /** Waits for submitted tasks to finish, up to a timeout. */
     @Override
     public void close() {
         hurry();
         try {
             given().get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (TimeoutException ex) {
-            LOG.error("the checkpoint under way did not end within {} s", CLOSE_TIMEOUT_S);
+            LOG.error("Checkpoint did not finish within {} s of shutdown", CLOSE_TIMEOUT_S);
         } catch (ExecutionException ex) {
-            LOG.error("the failure of a checkpoint could not be reported", ex.getCause());
+            LOG.error("Checkpoint failure handler threw an exception", ex.getCause());
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         } finally {

@@ -7,7 +7,7 @@ import io.grape.raft.journal.Journal;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
-/** Shows new checkpoints to the core and compacts the log behind them. Thread: the pipeline's. */
+/** Exposes new checkpoints to the Raft core and compacts the log that they cover. Runs on the pipeline thread. */
 final class CompactionAgent implements Agent {
     private final RaftGroup group;
     private final Journal journal;
@@ -22,7 +22,7 @@ final class CompactionAgent implements Agent {
         this.log = log;
         this.snapshots = snapshots;
         this.clock = clock;
-        // A mark is small, but what the next event stages must still fit.
+        // The snapshot marker is small, but the batch must keep enough space for the next Raft event.
         this.minRoomBytes = journal.remainingBatchBytes() / 2;
     }
 

@@ -4,10 +4,10 @@ import io.grape.vectors.StoreRenewal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much of a {@link StoreRenewal} is done at a time: 32 rows a millisecond, and two for each that is written, so that the copy catches up. As fast as
- * it could, it would take a core from those that clients wait for, on all replicas at about the same time.
+ * Limits a {@link StoreRenewal} to 32 rows per millisecond, plus two for each row written so that it catches up.
+ * Unthrottled, compaction would occupy a core on all replicas at about the same time.
  *
- * <p>Thread: the apply agent's.
+ * <p>Confined to the apply thread.
  */
 final class CopyPace {
     private static final int LEAST_LOOKS = 32 * StoreRenewal.COPY_COST;
@@ -18,13 +18,13 @@ final class CopyPace {
     private long turnNs;
     private long turnRows;
 
-    /** @param rows of the store that is copied, dead ones too */
+    /** @param rows row count of the source store, including deleted rows */
     CopyPace(long nowNs, long rows) {
         this.turnNs = nowNs;
         this.turnRows = rows;
     }
 
-    /** Returns the looks that the copy may take now, or 0. What is earned beyond a long turn is not saved up. */
+    /** Returns the work budget available now, in row visits, or 0. Budget above the maximum is not carried over. */
     int take(long nowNs, long rows) {
         long waitedNs = Math.min(nowNs - turnNs, LONGEST_WAIT_NS);
         long earned = waitedNs * LEAST_LOOKS / MILLISECOND_NS + 2 * (rows - turnRows) * StoreRenewal.COPY_COST;

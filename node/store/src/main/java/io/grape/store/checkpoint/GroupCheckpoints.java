@@ -18,11 +18,18 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checkpoints, compaction and snapshots of one group: the parts of this package, wired.
+ * Entry point for one group's checkpoints, compaction and snapshots.
  *
- * <p>{@link #open} loads the newest checkpoint into the state machine; then the owner builds the group on {@link #snapshots},
- * puts {@link #applier} before the state machine, {@link #applySide} around the apply agent, and {@link #pipelineSide} on the
- * pipeline's thread behind the consensus agent. Close it after those threads and before the stores.
+ * <p>{@link #open} loads the latest checkpoint into the state machine. The caller then:
+ *
+ * <ol>
+ *   <li>builds the Raft group with {@link #snapshots};
+ *   <li>applies entries through {@link #applier};
+ *   <li>wraps the apply agent with {@link #applySide};
+ *   <li>runs {@link #pipelineSide} on the pipeline thread after the consensus agent.
+ * </ol>
+ *
+ * <p>Close this object after those threads stop and before closing the stores.
  */
 public final class GroupCheckpoints implements AutoCloseable {
     private final Setup setup;
@@ -39,10 +46,10 @@ public final class GroupCheckpoints implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Where a group's files lie.
+     * The locations of a group's files.
      *
-     * @param manifests   the group's manifests
-     * @param collections the group's stores, a directory each
+     * @param manifests directory of the checkpoint manifests
+     * @param collections parent of the store directories
      */
     public record Directories(Path manifests, Path collections) {}
 
@@ -115,7 +122,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.machine(), recovered == null ? setup.firstMembers() : recovered.membership());
     }
 
-    /** What is damaged is taken from the other members; durable before anything else is done. */
+    /** Durably marks the log as under repair, so that the lost state is fetched from peers. */
     private static void beginAnew(Setup setup, long index) {
         setup.log().beginRepair(index);
         setup.journal().flush();
@@ -123,10 +130,10 @@ public final class GroupCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Loads the newest checkpoint. One that is damaged is replaced by the log, where that holds everything, or by the peers'
-     * state: the group is under repair until it has that.
+     * Loads the latest checkpoint. If it is corrupt, the state is rebuilt from the full log if available, or
+     * otherwise from peers while the replica is under repair.
      *
-     * @throws io.grape.codecs.FaultException DATA_CORRUPT, naming file, offset, expected and actual
+     * @throws io.grape.codecs.FaultException with {@code DATA_CORRUPT} if neither is possible
      */
     public static GroupCheckpoints open(Setup setup) {
         return open(setup, new PlatformCheckpointFiles());
@@ -136,17 +143,17 @@ public final class GroupCheckpoints implements AutoCloseable {
         return new GroupCheckpoints(setup, setup.directory(files));
     }
 
-    /** Returns the index that the state machine was brought to; 0 without a checkpoint. */
+    /** Returns the index of the recovered checkpoint, or 0 if there was none. */
     public long recoveredIndex() {
         return recovered == null ? 0 : recovered.index();
     }
 
-    /** The group has left this node: what it lacks here is no damage, until it comes back. */
+    /** Records that this node was removed from the group, so that the empty replica is not reported as under repair. */
     public void left() {
         checkpointer.counters().left();
     }
 
-    /** Has the recovered stores compared with their checksums when it is their turn; a difference stops the node. */
+    /** Schedules checksum verification of the recovered stores. A mismatch stops the node. */
     public void verifyInBackground() {
         if (recovered != null) {
             setup.shared().verifiers().execute(this::verify);
@@ -168,17 +175,17 @@ public final class GroupCheckpoints implements AutoCloseable {
         }
     }
 
-    /** Returns what the consensus core is built on. */
+    /** Returns the snapshot store for the Raft core. */
     public SnapshotStore snapshots() {
         return snapshots;
     }
 
-    /** Returns what committed entries are applied to. */
+    /** Returns the applier for committed entries. */
     public EntryApplier applier() {
         return members;
     }
 
-    /** Returns the agent that runs the apply agent and captures checkpoints beside it. */
+    /** Returns an agent that runs the apply agent and captures checkpoints between its duty cycles. */
     public Agent applySide(Agent apply, Sequence applied) {
         return new CheckpointAgent(
                 apply,
@@ -193,23 +200,23 @@ public final class GroupCheckpoints implements AutoCloseable {
                         verification);
     }
 
-    /** Returns the agent that compacts the log behind checkpoints; it runs on the pipeline's thread. */
+    /** Creates the agent that compacts the log after checkpoints. It must run on the pipeline thread. */
     public Agent pipelineSide(RaftGroup group) {
         return new CompactionAgent(
                 group, setup.journal(), setup.log(), snapshots, setup.clock());
     }
 
-    /** Asks for a checkpoint as soon as one can be taken. Any thread. */
+    /** Requests a checkpoint as soon as possible. Thread-safe. */
     public void request() {
         checkpointer.request();
     }
 
-    /** Returns the counters. Any thread. */
+    /** Returns the counters. Thread-safe. */
     public CheckpointCounters counters() {
         return checkpointer.counters();
     }
 
-    /** Returns the newest durable checkpoint, or null. Any thread. */
+    /** Returns the latest durable checkpoint, or null. Thread-safe. */
     public @Nullable Checkpoint newest() {
         return checkpointer.newest();
     }

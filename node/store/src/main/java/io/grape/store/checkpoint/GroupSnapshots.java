@@ -12,13 +12,13 @@ import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's checkpoints as its consensus core sees them, and the compaction of its log behind them.
+ * Exposes a group's checkpoints to the Raft core as snapshots, and compacts the log that they cover.
  *
- * <p>Thread: the pipeline's. A newer checkpoint becomes visible here only while no follower is being sent the one before,
- * so a stream never begins again by itself.
+ * <p>A newer checkpoint becomes visible only when no follower is receiving the current one, so checkpointing never
+ * restarts a transfer. Confined to the pipeline thread.
  */
 final class GroupSnapshots implements SnapshotStore {
-    /** A follower that has just got a snapshot needs the entries behind it next, or it would need a snapshot again. */
+    /** Delays log compaction after a transfer, so that the follower can catch up without another snapshot. */
     private static final long GRACE_NS = 2_000_000_000;
 
     private final Checkpointer checkpointer;
@@ -62,15 +62,15 @@ final class GroupSnapshots implements SnapshotStore {
     }
 
     /**
-     * Takes over a newer checkpoint and compacts the log, unless a follower is being sent what would go.
+     * Switches to the latest checkpoint and compacts the log, unless a snapshot transfer is in progress.
      *
-     * @param log  of the group, in the journal
-     * @param room whether the batch has room for a mark
+     * @param log the group's log
+     * @param room whether the journal batch has space for a snapshot marker
      */
-    @SuppressWarnings("ReferenceEquality") // the same object, or a newer checkpoint
+    @SuppressWarnings("ReferenceEquality") // detects a newer checkpoint
     int poll(RaftGroup group, Journal journal, GroupLog log, boolean room, long nowNs) {
         receiver.poll(nowNs);
-        // Nobody repairs what has left, until the group comes back.
+        // A removed replica does not count as under repair until it rejoins the group.
         boolean isHere = log.lastIndex() > 0 || !checkpointer.counters().hasLeft();
         checkpointer.counters().underRepair(log.isUnderRepair() && isHere);
         checkpointer.counters().sending(stream == null ? 0 : limits.active(groupId, nowNs));
@@ -83,14 +83,14 @@ final class GroupSnapshots implements SnapshotStore {
             return 0;
         }
         streams = false;
-        // Again if there is another by then: the files of the one that was shown may go already.
+        // Recheck, because a concurrent checkpoint may already be deleting the files of the one just exposed.
         while (checkpointer.newest() != visible) {
             show(checkpointer.newest());
         }
         return room && index() != compactedFor ? compact(group, journal, log, nowNs) : 0;
     }
 
-    /** Keeps of the log before the checkpoint what a follower that is a little behind may need. */
+    /** Compacts the log, retaining trailing entries for slightly lagging followers. */
     private int compact(RaftGroup group, Journal journal, GroupLog log, long nowNs) {
         long byCount = index() - trailing.entries();
         long compactTo = Math.max(byCount, journal.firstWithin(log, trailing.journalBytes(), index()) - 1);

@@ -24,19 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a snapshot that is arriving: which blocks are here, where they may come from, and their checksums.
+ * Assembles the files of an incoming snapshot. Tracks missing blocks, reuses matching local blocks and verifies
+ * checksums.
  *
- * <p>Every block that is in use is really written, zeros too, so that a store that is opened on them never stores into a hole
- * of a full disk. Threads: {@link #fill} and {@link #force} on the checkpointer's, while nothing else runs; whole blocks are
- * checked and written on the worker's; the rest is the pipeline's.
+ * <p>Every block in use is written, even if all zeros, so that a mapped store never writes into a file hole on a full
+ * disk.
+ *
+ * <p>{@link #fill} and {@link #force} run exclusively on the checkpointer's thread. Complete blocks are verified and
+ * written on the worker thread. Everything else runs on the pipeline thread.
  */
 final class IncomingSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshot.class);
 
-    /** Blocks that arrive while others are being written. */
+    /** Allows blocks to be received while earlier ones are being written. */
     private static final int BUFFERS = 4;
 
-    /** Of whoever has the store open. */
+    /** Name of the lock file of an open store. */
     private static final String LOCK = "lock";
 
     private final CheckpointManifest manifest;
@@ -46,9 +49,9 @@ final class IncomingSnapshot {
     private final WriteBehind disk;
     private final CheckpointStep.Listener steps;
     private final BitSet present;
-    /** What is present or on its way to the disk. */
+    /** Blocks that are stored or queued for writing. */
     private final BitSet taken;
-    /** What has arrived with a wrong checksum. */
+    /** Blocks that have failed checksum verification once. */
     private final BitSet rejected;
 
     private final BlockChecksums reader = new BlockChecksums();
@@ -57,9 +60,9 @@ final class IncomingSnapshot {
     private @Nullable ArrivingBlock gathering;
 
     /**
-     * @param sent         the manifest as it came
-     * @param encodedBytes its length
-     * @param directory    of the group here
+     * @param sent the manifest received from the leader
+     * @param encodedBytes its encoded length
+     * @param directory the group's local checkpoint directory
      */
     IncomingSnapshot(
             CheckpointManifest sent,
@@ -81,7 +84,7 @@ final class IncomingSnapshot {
         this.rejected = new BitSet(layout.blocks());
     }
 
-    /** The manifest with the directories as they lie here. */
+    /** Returns the manifest with local store directory names. */
     CheckpointManifest manifest() {
         return manifest;
     }
@@ -90,7 +93,7 @@ final class IncomingSnapshot {
         return layout.totalBytes();
     }
 
-    /** Where the next bytes that are missing begin: a block, or the seal. */
+    /** Returns the stream offset of the first missing byte, or of the trailer if no block is missing. */
     long next() {
         int missing = taken.nextClearBit(0);
         if (missing >= layout.blocks()) {
@@ -100,7 +103,7 @@ final class IncomingSnapshot {
         return layout.start(missing) + (now != null && now.block() == missing ? now.length() : 0);
     }
 
-    /** Whether bytes are missing, and there is room for them. */
+    /** Returns whether data is missing and a buffer is available for it. */
     boolean takesMore() {
         return taken.cardinality() < layout.blocks() && (gathering != null || free() != null);
     }
@@ -110,17 +113,17 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Puts every block in its place that is here already: of an earlier attempt, of the stores as of the newest checkpoint
-     * of this node, or zeros.
+     * Fills in the blocks that are all zeros, or are available from an earlier transfer or the latest local
+     * checkpoint.
      *
-     * @return bytes that need not be sent
+     * @return the number of bytes that need not be transferred
      */
     long fill(@Nullable CheckpointManifest local) throws IOException {
-        // Blocks of a snapshot of the same index that was given up may still be on their way to the same files.
+        // An abandoned snapshot with the same index may still have writes queued for these files.
         worker.awaitGiven();
         long filled = 0;
         for (int i = 0; i < layout.blocks(); i++) {
-            // Zeros before what is staged: a hole reads as they do.
+            // Write zeros before checking for staged data, because a file hole would pass that check.
             if (mayBeHole(i) || writeZeros(i) || isStaged(i) || copyFromOlderAttempt(i) || copyFromLocal(i, local)) {
                 present.set(i);
                 taken.set(i);
@@ -143,7 +146,7 @@ final class IncomingSnapshot {
         return (long) layout.index(i) * StoreSection.BLOCK_BYTES;
     }
 
-    /** The last block of a file gives it its length. */
+    /** Returns whether a block may be left unwritten. A file's last block may not, because it sets the file length. */
     private boolean mayBeHole(int i) {
         StoreImage image = section(i).image(directory.collections());
         return fileOffset(i) + layout.length(i) < image.fileBytes(layout.file(i))
@@ -171,7 +174,7 @@ final class IncomingSnapshot {
         return false;
     }
 
-    /** Reads a block's bytes from a file, as they lie there, into {@link #scratch}; true if the checksum is the one. */
+    /** Reads a block from a file into {@link #scratch}, and returns whether its checksum matches. */
     private boolean readMatching(Path file, int i) throws IOException {
         if (!Files.isRegularFile(file)) {
             return false;
@@ -208,13 +211,13 @@ final class IncomingSnapshot {
         return false;
     }
 
-    /** A file of this node that is missing or damaged has nothing to give; that is somebody else's to find. */
+    /** Reads a block of the local checkpoint. Missing or corrupt files are skipped; the verifier reports them. */
     private boolean readLocal(StoreSection mine, int file, int i) {
         StoreImage image = mine.image(directory.collections());
         try (StoreImage.OpenFile source = image.open(file)) {
             return reader.read(source, image.fileBytes(file), layout.index(i)) == layout.checksum(i);
         } catch (VectorsException ex) {
-            LOG.warn("no blocks are taken from here: {}", ex.getMessage());
+            LOG.warn("Cannot reuse a local block for the snapshot: {}", ex.getMessage());
             return false;
         }
     }
@@ -225,7 +228,7 @@ final class IncomingSnapshot {
                 && a.manifest().sizes().extentBytes() == b.manifest().sizes().extentBytes();
     }
 
-    /** Files are numbered segments first, and the number of segments differs. */
+    /** Maps a remote file number to the local one, or -1. Segments are numbered first, and their count may differ. */
     private static int localFile(StoreManifest mine, StoreManifest theirs, int file) {
         int segments = theirs.sizes().segments();
         if (file < segments) {
@@ -252,9 +255,9 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Takes the next bytes, which begin at {@link #next}, if there are any to take.
+     * Appends a chunk. Ignores it unless it starts at {@link #next} and a buffer is available.
      *
-     * @throws IOException if they do not fit the layout
+     * @throws IOException if the chunk crosses a block boundary
      */
     void write(long offset, DirectBuffer chunk, int chunkOffset, int length) throws IOException {
         if (offset != next() || !takesMore()) {
@@ -303,7 +306,7 @@ final class IncomingSnapshot {
         return more;
     }
 
-    /** Thread: the worker's. */
+    /** Verifies and writes a block on the worker thread. */
     private boolean store(int i, ByteBuffer bytes) throws IOException {
         if (crc(bytes.duplicate()) != layout.checksum(i)) {
             return false;
@@ -314,9 +317,9 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Learns what became of the blocks that were whole. Pipeline thread.
+     * Processes the blocks that the worker has finished. Pipeline thread only.
      *
-     * @throws IOException if one could not be written, as on a full disk, or is not what the manifest says
+     * @throws IOException if a block could not be written or failed verification twice
      */
     void collect(CheckpointCounters counters) throws IOException {
         for (ArrivingBlock block : arriving) {
@@ -327,7 +330,7 @@ final class IncomingSnapshot {
                     block.free();
                 }
                 case REJECTED -> {
-                    LOG.warn("snapshot block with a wrong checksum index={} block={}", manifest.index(), block.block());
+                    LOG.warn("Snapshot block checksum mismatch: index={} block={}", manifest.index(), block.block());
                     counters.countRejectedBlock();
                     requireOneManifest(block.block());
                     taken.clear(block.block());
@@ -335,16 +338,19 @@ final class IncomingSnapshot {
                 }
                 case FAILED -> throw new IOException(block.failure());
                 default -> {
-                    // Not whole, or the worker has it.
+                    // Free, still receiving, or owned by the worker.
                 }
             }
         }
     }
 
-    /** Another leader's checkpoint of the same index and length need not have its rows in the same order. */
+    /**
+     * A repeated mismatch suggests a new leader, whose checkpoint may have the same index and length but a different
+     * row order.
+     */
     private void requireOneManifest(int block) throws IOException {
         if (rejected.get(block)) {
-            throw new IOException("block " + block + " is not the one of the manifest: another leader sends its own");
+            throw new IOException("block " + block + " failed verification twice; a new leader may be sending a different checkpoint");
         }
         rejected.set(block);
     }
@@ -358,7 +364,7 @@ final class IncomingSnapshot {
         disk.writeAt(path, bytes, fileOffset(i));
     }
 
-    /** An id map and a graph that were made here of an earlier snapshot of the index may name other rows. */
+    /** Deletes id maps and graphs built for an earlier snapshot with the same index, whose row order may differ. */
     private void removeDerived(StoreImage image) throws IOException {
         Set<String> arrived = new HashSet<>(Set.of(LOCK, ExclusiveFile.guardOf(LOCK)));
         for (int file = 0; file < image.fileCount(); file++) {
@@ -371,7 +377,7 @@ final class IncomingSnapshot {
         }
     }
 
-    /** Makes all files and their names durable. */
+    /** Syncs all files and their directory entries. */
     void force() throws IOException {
         for (StoreSection store : manifest.stores()) {
             Files.createDirectories(directory.collections().resolve(store.directoryName()));

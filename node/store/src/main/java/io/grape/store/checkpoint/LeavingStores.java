@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores of a group that were dropped, or replaced by a snapshot or a copy, until another thread has closed them. That waits for their searches and for
- * the builder of their graph and unmaps every page, and all groups of a node would wait with the thread that applies. Their directories have to
- * stay until then, because the builder may still make files there.
+ * Closes dropped and replaced stores in the background. Closing waits for searches and indexing and unmaps every
+ * page, which on the apply thread would stall all groups. A store's directory is retained until it is closed, because
+ * the index builder may still create files there.
  *
- * <p>Thread: the apply agent's, and when that has stopped whoever closes the group; {@link #directories} any.
+ * <p>Confined to the apply thread, and then to the thread that closes the group. {@link #directories} is thread-safe.
  */
 final class LeavingStores implements StoreDisposal {
     private static final Logger LOG = LoggerFactory.getLogger(LeavingStores.class);
@@ -34,7 +34,7 @@ final class LeavingStores implements StoreDisposal {
         this.closer = closer;
     }
 
-    /** Keeps the directory of a store that is about to leave the catalog, so that there is no moment in which nobody names it. */
+    /** Retains a store's directory before the store leaves the catalog, so that it is never unreferenced. */
     @Override
     public void announce(CollectionStore store) {
         if (store instanceof MappedStore mapped) {
@@ -57,17 +57,17 @@ final class LeavingStores implements StoreDisposal {
         closer.execute(task);
     }
 
-    /** Returns the names of the directories that must stay. Any thread. */
+    /** Returns the names of the directories to retain. Thread-safe. */
     Set<String> directories() {
         return Set.copyOf(directories);
     }
 
-    /** Returns whether every store is closed, as far as {@link #poll} has seen. */
+    /** Returns whether all stores were closed as of the last {@link #poll}. */
     boolean isEmpty() {
         return closings.isEmpty();
     }
 
-    /** Lets go of the stores that are closed by now, and returns how many. */
+    /** Releases the stores that have finished closing, and returns their number. */
     int poll() {
         int closed = 0;
         for (; !closings.isEmpty() && closings.element().task().isDone(); closed++) {
@@ -76,7 +76,7 @@ final class LeavingStores implements StoreDisposal {
         return closed;
     }
 
-    /** Waits for the stores that are being closed, and closes those that nobody has come to. */
+    /** Waits for all stores to close. Closes not yet started run on the calling thread. */
     void awaitAll() {
         while (!closings.isEmpty()) {
             await(closings.remove());
@@ -91,7 +91,7 @@ final class LeavingStores implements StoreDisposal {
                 throw ex;
             }
             LOG.warn(
-                    "a store that has left is not closed directory={} text=\"{}\"",
+                    "Failed to close retired store: directory={} error=\"{}\"",
                     closing.directory(),
                     known.getMessage());
         } finally {

@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes what lies on a node of a group that has moved away from it: manifests, stores and log. When the node starts, before anything of the
- * group is opened, so that nothing reads it.
+ * Deletes the manifests, stores and log of a replica that was removed from this node. Runs at startup, before the
+ * group is opened.
  *
- * <p>Whether it has left is decided by two things that cannot both be true of a replica that is needed, however old the state is in which
- * this node finds group 0. The members that the group's leader named last, committed, are without this node; and this node holds
- * nothing behind the entry that made them so. Had it been taken in again since, it would hold that entry before it counts for
- * anything. What the group committed up to there is held by a majority of those members.
+ * <p>Two conditions must hold, which is safe however stale the local metadata is. The last committed membership
+ * reported by the group's leader excludes this node, and this node has no entry after that configuration entry. A
+ * re-added replica would hold a later entry before it counted towards a quorum. Everything committed earlier is held
+ * by a majority of the reported members.
  *
- * <p>The log then begins anew as it does after damage ({@link GroupLog#beginRepair}): it stays known what this node may have voted and
- * acknowledged, and should the group come back, this replica neither votes nor leads before it has all of it again.
+ * <p>The log is reset as it is after corruption ({@link GroupLog#beginRepair}). This preserves what the node may have
+ * voted for and acknowledged, so if it rejoins, it neither votes nor leads until it has caught up.
  */
 public final class LeftReplica {
     private static final Logger LOG = LoggerFactory.getLogger(LeftReplica.class);
@@ -26,12 +26,13 @@ public final class LeftReplica {
     private LeftReplica() {}
 
     /**
-     * Removes it, if the replica has left. Durable when this returns; a death in the middle leaves the rest to the next start.
+     * Durably deletes the replica's data if it was removed from its group. After a crash, the next startup completes
+     * the deletion.
      *
-     * @param setup  of the group, of which nothing was opened yet
-     * @param told   what group 0 knows of the group; null if it knows none
-     * @param nodeId this node
-     * @return whether it has left, and nothing of it lies here
+     * @param setup the group's setup; the group must not be open
+     * @param told the group's placement in the metadata, or null if unknown
+     * @param nodeId this node's id
+     * @return whether the replica was removed and no local data remains
      */
     public static boolean removeIfLeft(GroupCheckpoints.Setup setup, @Nullable GroupReplicas told, int nodeId) {
         if (told == null || !told.isReported() || told.names(nodeId)) {
@@ -44,14 +45,14 @@ public final class LeftReplica {
         if (through == 0 || isNewer) {
             return through == 0 && log.isUnderRepair();
         }
-        // The log first: it must not claim what the files do not hold any more.
+        // Reset the log first, so that it never refers to deleted files.
         log.beginRepair(through);
         setup.journal().flush();
         setup.journal().force();
         directory.discardAll(through);
         directory.removeAllBut(Set.of(), Long.MAX_VALUE);
         LOG.info(
-                "replica removed group={} through={}: the group has left this node, members={} configuration={}",
+                "Removed replica deleted: group={} lastIndex={} voters={} configurationIndex={}",
                 told.groupId(),
                 through,
                 told.voters(),

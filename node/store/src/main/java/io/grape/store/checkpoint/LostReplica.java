@@ -7,22 +7,22 @@ import io.grape.shards.replicas.GroupReplicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses to begin a replica anew of which damage has left nothing.
+ * Prevents a replica from starting if corruption destroyed its entire log.
  *
- * <p>What a replica has voted and acknowledged is known to the journal alone. If damage took every record of a group, the replica looks like one that has
- * never been: the others know its disk, so it would vote in a term in which it has voted, and confirm entries beside others that it has
- * confirmed. Only a disk that the others do not know may begin without a past.
+ * <p>Only the journal records a replica's votes and acknowledgements. With no records left, the replica looks new,
+ * but its peers still accept its storage id. It could then vote twice in a term or acknowledge conflicting entries.
+ * Only a new storage id may start without history.
  */
 public final class LostReplica {
     private LostReplica() {}
 
     /**
-     * Does nothing unless the journal is damaged, nothing of the group is left in it, and this node holds a replica of the group.
+     * Fails if the journal is corrupt and has no records of a group of which this node was a member.
      *
-     * @param setup  of the group, of which nothing was opened yet
-     * @param told   what group 0 knows of the group; null if it knows none, or for group 0 itself
-     * @param nodeId this node
-     * @throws FaultException DATA_CORRUPT; nothing was changed
+     * @param setup the group's setup; the group must not be open
+     * @param told the group's placement in the metadata; null if unknown or for the metadata group itself
+     * @param nodeId this node's id
+     * @throws FaultException with {@code DATA_CORRUPT}; no files are changed
      */
     public static void refuse(GroupCheckpoints.Setup setup, @Nullable GroupReplicas told, int nodeId) {
         if (setup.journal().damages().isEmpty() || !isBlank(setup.log())) {
@@ -32,17 +32,14 @@ public final class LostReplica {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    "the journal is damaged, and nothing is left in it of group "
-                            + setup.log().groupId()
-                            + ": what this node has voted and acknowledged there is not known any more. Check this disk, move the"
-                            + " data directory away, and let the node copy its data from its peers. Nothing was changed",
+                    "the journal is corrupt and has no records of group " + setup.log().groupId() + ", so this node's votes and acknowledgements are lost. Check the disk, " + "move the data directory away and let the node recover from its peers. " + "No files were changed",
                     setup.journal().damages().getFirst());
         }
     }
 
     private static boolean wasHere(GroupCheckpoints.Setup setup, @Nullable GroupReplicas told, int nodeId) {
         if (told != null && told.isReported()) {
-            // A learner has promised nothing, and one that was just named may have no record yet.
+            // A learner does not count towards a quorum, and a newly added one may have no records yet.
             return told.voters().contains(nodeId);
         }
         return setup.firstMembers().isMember(nodeId)

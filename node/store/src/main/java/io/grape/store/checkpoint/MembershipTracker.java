@@ -7,7 +7,10 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.pipeline.EntryApplier;
 import org.agrona.DirectBuffer;
 
-/** Remembers the members as of the last applied entry, before the state machine sees it. Thread: the apply agent's. */
+/**
+ * Tracks the membership as of the last applied entry, and forwards entries to the state machine. Confined to the
+ * apply thread.
+ */
 final class MembershipTracker implements EntryApplier {
     private final EntryApplier machine;
     private byte[] membership;
@@ -26,12 +29,12 @@ final class MembershipTracker implements EntryApplier {
         machine.apply(index, entryType, payload, offset, length);
     }
 
-    /** Takes the members of a snapshot. */
+    /** Replaces the membership, for example with that of a snapshot. */
     void reset(byte[] encoded) {
         membership = encoded;
     }
 
-    /** Returns the members as a GroupConfiguration message. */
+    /** Returns the membership as an encoded {@code GroupConfiguration} message. */
     byte[] membership() {
         return membership;
     }

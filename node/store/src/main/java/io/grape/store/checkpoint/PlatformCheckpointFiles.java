@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The platform's file system. */
+/** Implements {@link CheckpointFiles} on the real file system. */
 final class PlatformCheckpointFiles implements CheckpointFiles {
     @Override
     public List<Path> list(Path directory, String suffix) throws IOException {

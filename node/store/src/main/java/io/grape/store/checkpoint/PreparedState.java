@@ -4,10 +4,10 @@ import io.grape.store.state.CollectionStore;
 import java.util.Map;
 
 /**
- * A snapshot that only needs to be swapped in.
+ * A received snapshot that is ready to replace the current state.
  *
- * @param manifest with the directories as they lie here
- * @param stores   open, by collection id
+ * @param manifest the manifest, with local directory names
+ * @param stores the open stores, by collection id
  */
 record PreparedState(CheckpointManifest manifest, Map<Integer, CollectionStore> stores) {
     void close() {

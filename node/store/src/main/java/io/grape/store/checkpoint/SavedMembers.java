@@ -4,15 +4,17 @@ import io.grape.raft.core.membership.Membership;
 import java.nio.file.Files;
 import java.util.List;
 
-/** The members of a node's groups as its newest checkpoints name them, for what has to be known before anything of a group is opened. */
+/** Reads membership from checkpoints, for decisions made before any group is opened. */
 public final class SavedMembers {
     private SavedMembers() {}
 
     /**
-     * Returns whether others vote beside this node. The first group that has a readable checkpoint says so; nothing is changed.
+     * Returns whether the first group with a valid checkpoint has voters other than this node. Does not modify
+     * checkpoints.
      *
-     * @param groups of the node, group 0 first: every node is a member of it, and it is saved after each change
-     * @param nodeId this node
+     * @param groups the node's groups, starting with the metadata group, which includes every node and is
+     *     checkpointed after each change
+     * @param nodeId this node's id
      */
     public static boolean nameOthers(List<GroupCheckpoints.Directories> groups, int nodeId) {
         for (GroupCheckpoints.Directories group : groups) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Who owns which shard by what groups have saved, each at a moment of its own: a shard may have moved in between. */
+/** Compares shard ownership across checkpoints. Groups checkpoint independently, so a shard may migrate in between. */
 final class SavedOwners {
     private SavedOwners() {}
 
@@ -26,11 +26,11 @@ final class SavedOwners {
     }
 
     /**
-     * Looks for a shard whose owner by group 0 does not have it, or that another group has as well.
+     * Finds a shard on whose ownership the shard table and a data group disagree.
      *
      * @param table shard table from the metadata group's checkpoint
-     * @param data     saved commands of data groups, by group id
-     * @return what is wrong, for people; null if nothing is
+     * @param data saved ownership state of the data groups, by group id
+     * @return a description of the first conflict, or null if there is none
      */
     static @Nullable String contradiction(ShardTable table, Map<Integer, byte[]> data) {
         for (Map.Entry<Integer, byte[]> group : data.entrySet()) {
@@ -40,8 +40,7 @@ final class SavedOwners {
             for (int shard = 0; shard < table.shardCount(); shard++) {
                 int owner = table.groupOf(shard);
                 if (owned.owns(shard) != (owner == groupId)) {
-                    return "shard " + shard + " belongs to group " + owner + " by group 0, and group " + groupId
-                            + (owner == groupId ? " does not have it" : " has it");
+                    return "the shard table assigns shard " + shard + " to group " + owner + ", but group " + groupId + (owner == groupId ? " does not have it" : " has it");
                 }
             }
         }

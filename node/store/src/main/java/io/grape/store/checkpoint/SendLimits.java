@@ -3,12 +3,11 @@ package io.grape.store.checkpoint;
 import io.grape.platform.TokenBucket;
 
 /**
- * What a node spends on sending snapshots, over all of its groups: bytes a second, and followers at a time.
- *
- * <p>A stream that does not get on, because the follower is gone or busy, gives its place to one that waits. Any thread.
+ * Limits the bandwidth and concurrency of outgoing snapshots across all groups of a node. A stalled stream yields its
+ * slot to a waiting one. Thread-safe.
  */
 public final class SendLimits {
-    /** A stream that did not get on for so long may lose its place. */
+    /** Time without progress after which a stream may lose its slot. */
     static final long STALLED_NS = 5_000_000_000L;
 
     private static final int BURST_BYTES = 2 << 20;
@@ -33,8 +32,8 @@ public final class SendLimits {
     }
 
     /**
-     * @param bytesPerSecond most bytes a second that are sent, all streams together
-     * @param streams        most followers that are sent a snapshot at a time
+     * @param bytesPerSecond maximum combined rate of all streams
+     * @param streams maximum number of concurrent streams
      */
     public SendLimits(long bytesPerSecond, int streams) {
         this.rate = new TokenBucket(bytesPerSecond, BURST_BYTES);
@@ -44,21 +43,21 @@ public final class SendLimits {
         }
     }
 
-    /** Returns most streams at a time. */
+    /** Returns the maximum number of concurrent streams. */
     int streams() {
         return places.length;
     }
 
     /**
-     * Returns whether a follower may be sent more now.
+     * Acquires or renews a follower's slot, and returns whether its stream may continue.
      *
-     * @param offset where its next chunk begins; a stream whose offset changes gets on
+     * @param offset offset of the next chunk; a change counts as progress
      */
     synchronized boolean admit(int groupId, int nodeId, long offset, long nowNs) {
         Place free = null;
         for (Place place : places) {
             if (place.isOf(groupId, nodeId)) {
-                // One that stalled gets another chance only after others had theirs.
+                // A stalled stream waits for one more timeout, so that another stream can take the slot.
                 if (place.offset == offset && place.isFree(nowNs) && nowNs - place.sinceNs <= 2 * STALLED_NS) {
                     return false;
                 }
@@ -80,7 +79,7 @@ public final class SendLimits {
         return true;
     }
 
-    /** A follower needs no more bytes. */
+    /** Releases a follower's slot. */
     synchronized void release(int groupId, int nodeId) {
         for (Place place : places) {
             if (place.isOf(groupId, nodeId)) {
@@ -89,7 +88,7 @@ public final class SendLimits {
         }
     }
 
-    /** Returns the followers of a group that have a place. */
+    /** Returns the number of slots held by a group's followers. */
     synchronized int active(int groupId, long nowNs) {
         int count = 0;
         for (Place place : places) {
@@ -98,12 +97,12 @@ public final class SendLimits {
         return count;
     }
 
-    /** Returns whether the rate allows anything now. */
+    /** Returns whether the rate limit allows sending now. */
     synchronized boolean hasTokens(long nowNs) {
         return rate.hasTokens(nowNs);
     }
 
-    /** Takes what went. */
+    /** Charges sent bytes to the rate limit. */
     synchronized void take(long bytes) {
         rate.take(bytes);
     }

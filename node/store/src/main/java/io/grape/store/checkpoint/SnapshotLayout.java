@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A checkpoint as one run of bytes, the way it is streamed.
+ * Maps a checkpoint to the byte stream in which it is sent as a snapshot.
  *
  * <pre>
  * Snapshot stream v1
- * offset  size        field     meaning
- *      0     l        manifest  CheckpointManifest, padded with zeros to a multiple of 8
- *      +   &lt;= 1 MiB   block     each block of each file of each store, in the manifest's order
- *      +    16        seal      8 bytes magic "GRAPEEND", then the snapshot's index
+ * offset  size      field     meaning
+ *      0  n         manifest  CheckpointManifest, zero-padded to a multiple of 8
+ *      +  &lt;= 1 MiB  block     each block of each file of each store, in manifest order
+ *      +  16        trailer   8-byte magic "GRAPEEND", then the snapshot index
  * </pre>
  *
- * <p>A chunk never crosses the end of the manifest, of a block or the seal. The seal is asked for last: it says that the
- * receiver has everything, durably, and is ready to be swapped. Immutable.
+ * <p>A chunk never spans two of these parts. The receiver accepts the trailer only once all data is durable and ready
+ * to install. Immutable.
  */
 final class SnapshotLayout {
     static final int SEAL_BYTES = 16;
@@ -66,7 +66,7 @@ final class SnapshotLayout {
         return (bytes + Long.BYTES - 1) & -Long.BYTES;
     }
 
-    /** Bytes of the manifest, padding included. */
+    /** Returns the length of the manifest, including padding. */
     int manifestBytes() {
         return manifestBytes;
     }
@@ -75,7 +75,7 @@ final class SnapshotLayout {
         return sections.length;
     }
 
-    /** Bytes of the whole stream. */
+    /** Returns the length of the stream. */
     long totalBytes() {
         return sealStart() + SEAL_BYTES;
     }
@@ -84,7 +84,7 @@ final class SnapshotLayout {
         return starts[sections.length];
     }
 
-    /** The block that holds an offset, which lies between manifest and seal. */
+    /** Returns the block that contains an offset, which must be between the manifest and the trailer. */
     int blockAt(long offset) {
         int found = Arrays.binarySearch(starts, offset);
         return found >= 0 ? found : -found - 2;

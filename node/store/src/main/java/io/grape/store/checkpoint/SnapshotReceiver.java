@@ -18,26 +18,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot from a leader: the manifest, then the blocks that are not here yet, then the seal.
+ * Receives a snapshot from the leader: the manifest, the blocks that are missing locally, and finally the trailer.
+ * Received blocks stay on disk and are reused after an interruption or restart, or by a newer snapshot.
  *
- * <p>The slow parts, looking for blocks, forcing, opening stores, run on the checkpointer's thread, and whole blocks are checked
- * and written on the worker's; meanwhile the leader is
- * mostly not answered, and now and then told an offset that it has passed, so that it knows that this node lives. The seal
- * is taken only when the apply thread holds still and everything is durable, the manifest's name too; then {@link #install}
- * swaps states and waits for no disk. Blocks that have arrived stay on disk over a break, a restart, and a newer snapshot.
+ * <p>Finding local blocks, syncing and opening stores run on the checkpointer's thread. Blocks are verified and
+ * written on the worker thread. While that work is pending, the receiver responds only with periodic keep-alives that
+ * request an offset already sent.
  *
- * <p>Thread: the pipeline's.
+ * <p>The trailer is accepted only when the apply thread is paused and the snapshot is durable, so {@link #install}
+ * needs no I/O. Confined to the pipeline thread.
  */
 final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
-    /** How often the leader is answered while this node is busy with what it sent. */
+    /** Interval between responses to the leader while background work is pending. */
     private static final long SIGN_OF_LIFE_NS = 50_000_000;
 
-    /** A snapshot that the leader no longer speaks of is given up after this. */
+    /** Time without a message from the leader after which the transfer is abandoned. */
     private static final long ABANDONED_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** After a failure, mostly a full disk, nothing is received for this long. */
+    /** Backoff after a failure, such as a full disk. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int HOLD_ATTEMPTS = 30_000;
@@ -91,7 +91,7 @@ final class SnapshotReceiver {
         this.retryAtNs = clock.nanoTime();
     }
 
-    /** As {@link SnapshotStore#begin}. */
+    /** Implements {@link SnapshotStore#begin}. */
     long begin(long newIndex, long newTerm, long newTotalLength) {
         long nowNs = clock.nanoTime();
         lastAskedNs = nowNs;
@@ -125,22 +125,22 @@ final class SnapshotReceiver {
             return SnapshotStore.NOT_NOW;
         }
         lastSignNs = nowNs;
-        // One byte before what is asked for: the leader repeats that byte, and nothing is written here.
+        // Request the previous byte again. The duplicate is ignored on arrival.
         return phase == Phase.FILLING ? headLength - 1 : requireIncoming().next() - 1;
     }
 
     private void start(long newIndex, long newTerm, long newTotalLength) {
-        abandon("another snapshot is offered");
+        abandon("superseded by another snapshot");
         index = newIndex;
         term = newTerm;
         totalLength = newTotalLength;
         head = new byte[CheckpointManifest.HEADER_BYTES];
         headLength = 0;
         phase = Phase.MANIFEST;
-        LOG.info("snapshot arriving index={} term={} bytes={}", index, term, totalLength);
+        LOG.info("Receiving snapshot: index={} term={} bytes={}", index, term, totalLength);
     }
 
-    /** As {@link SnapshotStore#write}. */
+    /** Implements {@link SnapshotStore#write}. */
     boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length) {
         boolean held = true;
         try {
@@ -150,7 +150,7 @@ final class SnapshotReceiver {
                 case READY -> held = !publish(length);
                 case PUBLISHED -> phase = length == SnapshotLayout.SEAL_BYTES ? Phase.SEALED : Phase.PUBLISHED;
                 default -> {
-                    // A byte repeated for a sign of life; it is here already.
+                    // Ignore data resent in response to a keep-alive.
                 }
             }
         } catch (IOException | FaultException ex) {
@@ -161,7 +161,10 @@ final class SnapshotReceiver {
         return held;
     }
 
-    /** The seal is there: gives the manifest its name, which the pipeline does not wait for, as the seal can come once more. */
+    /**
+     * Starts publishing the manifest when the trailer first arrives. The trailer is accepted when the leader resends
+     * it.
+     */
     private boolean publish(int length) {
         PreparedState state = prepared;
         if (length != SnapshotLayout.SEAL_BYTES || state == null) {
@@ -182,7 +185,7 @@ final class SnapshotReceiver {
         }
         int claimed = CheckpointManifest.claimedLength(ByteBuffer.wrap(head));
         if (claimed == 0 || SnapshotLayout.padded(claimed) > totalLength) {
-            throw new IOException("what arrives as snapshot " + index + " begins with no checkpoint manifest");
+            throw new IOException("snapshot " + index + " does not start with a valid checkpoint manifest");
         }
         if (headLength < SnapshotLayout.padded(claimed)) {
             return;
@@ -190,13 +193,12 @@ final class SnapshotReceiver {
         byte[] encoded = Arrays.copyOf(head, claimed);
         CheckpointManifest sent = CheckpointManifest.decode(encoded, Path.of("the snapshot sent by the leader"));
         if (sent.index() != index || sent.term() != term) {
-            throw new IOException("snapshot " + index + " of term " + term + " holds a checkpoint of index "
-                    + sent.index() + " and term " + sent.term());
+            throw new IOException("snapshot with index " + index + " and term " + term + " contains a checkpoint with index " + sent.index() + " and term " + sent.term());
         }
         IncomingSnapshot next = new IncomingSnapshot(sent, claimed, directory, worker, steps);
         if (next.totalBytes() != totalLength) {
             throw new IOException(
-                    "snapshot " + index + " has " + totalLength + " bytes, its manifest says " + next.totalBytes());
+                    "snapshot " + index + " has " + totalLength + " bytes, but its manifest describes " + next.totalBytes());
         }
         incoming = next;
         steps.reached(CheckpointStep.INCOMING_MANIFEST);
@@ -220,18 +222,18 @@ final class SnapshotReceiver {
             if (!hold.isHeld()) {
                 hold.release();
                 stores.values().forEach(CollectionStore::close);
-                throw new IOException("the apply thread does not come to a stop");
+                throw new IOException("the apply thread did not pause for snapshot installation");
             }
             prepared = new PreparedState(now.manifest(), stores);
         });
     }
 
-    /** What a failed force leaves is unknown, and a later attempt would take it for whole: so it is final. */
+    /** A sync failure is fatal, because a retry would treat data that may be lost as durable. */
     private static void force(IncomingSnapshot now) {
         try {
             now.force();
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot force an arriving snapshot", ex);
+            throw CheckpointDirectory.failed("cannot sync the incoming snapshot", ex);
         }
     }
 
@@ -254,7 +256,7 @@ final class SnapshotReceiver {
                 }
                 failure = ex.getMessage();
             }
-            // Not after what stops the node: then this never becomes ready.
+            // Skipped after a fatal error, so that the snapshot never becomes ready.
             backgroundDone = true;
         });
     }
@@ -297,33 +299,33 @@ final class SnapshotReceiver {
         }
     }
 
-    /** As {@link SnapshotStore#install}; returns the checkpoint that is now the newest. */
+    /** Implements {@link SnapshotStore#install}, and returns the installed checkpoint. */
     Checkpoint install(long installedIndex, long installedTerm) {
         PreparedState state = prepared;
         if (phase != Phase.SEALED || state == null || installedIndex != index || installedTerm != term) {
             throw new IllegalStateException(
-                    "snapshot " + installedIndex + " is not ready to be installed: " + phase + " of " + index);
+                    "snapshot " + installedIndex + " is not ready to install: phase=" + phase + ", receivingIndex=" + index);
         }
         Checkpoint checkpoint = Checkpoint.of(state.manifest());
         checkpointer.installed(checkpoint);
         steps.reached(CheckpointStep.INSTALLED);
         prepared = null;
         checkpointer.hold().release(state);
-        LOG.info("snapshot installed index={} term={}", index, term);
+        LOG.info("Snapshot installed: index={} term={}", index, term);
         reset();
         return checkpoint;
     }
 
-    /** Gives up what the leader no longer speaks of. */
+    /** Processes finished background work, and abandons a transfer that has timed out. */
     void poll(long nowNs) {
         advance(nowNs);
         if (phase != Phase.NONE && !isBusy() && nowNs - lastAskedNs > ABANDONED_NS) {
-            abandon("the leader speaks of it no more");
+            abandon("timed out waiting for the leader");
         }
     }
 
     private void fail(String why) {
-        LOG.error("snapshot not taken index={} reason=\"{}\"", index, why);
+        LOG.error("Snapshot transfer failed: index={} reason=\"{}\"", index, why);
         checkpointer.counters().countFailed();
         retryAtNs = clock.nanoTime() + RETRY_NS;
         giveUp();
@@ -331,7 +333,7 @@ final class SnapshotReceiver {
 
     private void abandon(String why) {
         if (phase != Phase.NONE) {
-            LOG.info("snapshot given up index={} reason=\"{}\"", index, why);
+            LOG.info("Snapshot transfer abandoned: index={} reason=\"{}\"", index, why);
             giveUp();
         }
     }
@@ -355,7 +357,7 @@ final class SnapshotReceiver {
         checkpointer.counters().incoming(0, 0);
     }
 
-    /** Closes what was prepared and not installed. The apply thread has stopped. */
+    /** Discards any snapshot that is prepared but not installed. The apply thread must have stopped. */
     void close() {
         giveUp();
     }
@@ -363,7 +365,7 @@ final class SnapshotReceiver {
     private IncomingSnapshot requireIncoming() {
         IncomingSnapshot now = incoming;
         if (now == null) {
-            throw new IllegalStateException("no snapshot is arriving in phase " + phase);
+            throw new IllegalStateException("no incoming snapshot in phase " + phase);
         }
         return now;
     }

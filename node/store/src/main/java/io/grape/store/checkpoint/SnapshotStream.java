@@ -12,9 +12,9 @@ import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint as its stream, from the files of the running stores.
+ * Reads a checkpoint as a snapshot stream directly from the files of the live stores.
  *
- * <p>Thread: the pipeline's, but for {@link #load}, which reads the files.
+ * <p>Confined to the pipeline thread, except for {@link #load}, which does the file I/O.
  */
 final class SnapshotStream {
     private static final int NONE = -1;
@@ -42,7 +42,7 @@ final class SnapshotStream {
         seal.putLong(SnapshotLayout.SEAL_MAGIC).putLong(checkpoint.index());
     }
 
-    /** Returns who loads its blocks. */
+    /** Returns the worker that loads this stream's blocks. */
     SnapshotWorker worker() {
         return worker;
     }
@@ -55,17 +55,20 @@ final class SnapshotStream {
         return layout.blocks();
     }
 
-    /** Whether everything but the seal lies before an offset. */
+    /** Returns whether an offset is in the trailer. */
     boolean isSeal(long offset) {
         return offset >= layout.sealStart();
     }
 
-    /** Whether {@link #read} has bytes at an offset; if not they are being fetched. */
+    /** Returns whether {@link #read} has data at an offset, and starts loading it if not. */
     boolean isAtHand(long offset) {
         return offset < layout.manifestBytes() || isSeal(offset) || buffers.isAtHand(this, layout.blockAt(offset));
     }
 
-    /** Copies what follows an offset, up to a bound of the stream; returns the bytes copied, 0 if they are not at hand. */
+    /**
+     * Copies bytes up to the end of the current manifest, block or trailer. Returns their number, or 0 if they are
+     * not loaded yet.
+     */
     int read(long offset, MutableDirectBuffer target, int targetOffset, int maxLength) {
         if (offset < layout.manifestBytes()) {
             int length = (int) Math.min(maxLength, layout.manifestBytes() - offset);
@@ -85,10 +88,10 @@ final class SnapshotStream {
     }
 
     /**
-     * Reads a block and checks it. Thread: the worker's.
+     * Reads and verifies a block on the worker thread.
      *
-     * @return false if the stream was closed meanwhile
-     * @throws FaultException DATA_CORRUPT, naming file, offset, expected and actual; noted for the next start
+     * @return false if the stream was closed
+     * @throws FaultException with {@code DATA_CORRUPT}; the corruption is also recorded for the next startup
      */
     boolean load(int block, BlockChecksums into) {
         try {
@@ -102,7 +105,7 @@ final class SnapshotStream {
             throw damage;
         } catch (VectorsException ex) {
             if (closed) {
-                // Its files may go from then on.
+                // The files of a closed stream may have been deleted.
                 return false;
             }
             if (ex.reason() != Reason.CORRUPT_FILE) {
@@ -132,7 +135,7 @@ final class SnapshotStream {
             throw CheckpointManifest.damaged(
                     image.directory().resolve(image.fileName(file)),
                     (long) layout.index(block) * StoreSection.BLOCK_BYTES,
-                    "CRC32C 0x" + Integer.toHexString(layout.checksum(block)) + " of the block",
+                    "CRC32C 0x" + Integer.toHexString(layout.checksum(block)),
                     "0x" + Integer.toHexString(actual));
         }
         into.bytes().clear();
@@ -145,7 +148,7 @@ final class SnapshotStream {
         }
     }
 
-    /** Nothing is read from here on; the file that is open is closed by the worker. */
+    /** Stops reading. The worker closes the open file asynchronously. */
     void close() {
         closed = true;
         worker.run(this::closeFile);

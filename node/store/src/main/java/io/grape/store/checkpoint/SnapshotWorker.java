@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that reads, checks and writes the blocks of a group's snapshots, so that the pipeline's never waits for a disk.
- * It ends when it has had nothing to do for a while. Any thread may give it work.
+ * Reads, verifies and writes a group's snapshot blocks on a background thread, so that the pipeline thread never
+ * blocks on them. The thread exits when idle. Thread-safe.
  */
 final class SnapshotWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
@@ -19,15 +19,13 @@ final class SnapshotWorker implements AutoCloseable {
     private final ExecutorService thread;
     private final Consumer<Throwable> onFailure;
 
-    /**
-     * @param onFailure stops the node
-     */
+    /** @param onFailure receives task failures and stops the node */
     SnapshotWorker(String threadName, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.thread = CheckpointResources.threads(1, threadName);
     }
 
-    /** Does something after what was given before. */
+    /** Runs a task after all previously submitted tasks. */
     void run(Runnable work) {
         thread.execute(() -> {
             try {
@@ -38,18 +36,18 @@ final class SnapshotWorker implements AutoCloseable {
         });
     }
 
-    /** Waits until what was given before is done. Not for a thread that must not wait for a disk. */
+    /** Blocks until all submitted tasks finish, which may involve disk I/O. */
     void awaitGiven() {
         CompletableFuture.runAsync(() -> {}, thread).join();
     }
 
-    /** Finishes what was given. Nobody gives more. */
+    /** Waits for submitted tasks, up to a timeout. No more may be submitted. */
     @Override
     public void close() {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.error("the blocks of a snapshot under way did not end within {} s", CLOSE_TIMEOUT_S);
+                LOG.error("Snapshot block I/O did not finish within {} s of shutdown", CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

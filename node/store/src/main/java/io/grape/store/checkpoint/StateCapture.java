@@ -10,19 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A group's state at an index, taken between two entries on the apply thread; fast, because no file is touched.
+ * A group's state, captured between entries on the apply thread without file I/O.
  *
- * @param groupId    the group
- * @param index      last entry that is part of the state
- * @param term       of that entry
- * @param membership members as of the index
- * @param state      catalog and clients
- * @param stores     sections without checksums
+ * @param groupId group id
+ * @param index last included log index
+ * @param term term of that entry
+ * @param membership encoded membership as of the index
+ * @param state serialized catalog and deduplication state
+ * @param stores store sections, without checksums
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed
+@SuppressWarnings("ArrayRecordComponent") // never modified
 public record StateCapture(
         int groupId, long index, long term, byte[] membership, byte[] state, List<StoreSection> stores) {
-    /** Captures the state as it is. Thread: the apply agent's. */
+    /** Captures the current state. Apply thread only. */
     static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
         List<StoreSection> sections = new ArrayList<>();
         for (Collection collection : machine.catalog().all()) {
@@ -30,7 +30,7 @@ public record StateCapture(
                 continue;
             }
             if (!(collection.store() instanceof MappedStore mapped)) {
-                throw new IllegalStateException("collection " + collection.id() + " is not in files");
+                throw new IllegalStateException("collection " + collection.id() + " does not have a file-backed store");
             }
             PointStore store = mapped.points();
             StoreManifest manifest = store.image(index);
@@ -41,12 +41,12 @@ public record StateCapture(
                     manifest,
                     new int[0][]));
         }
-        // In step, so that little is linked again after a crash; the two need not match.
+        // Checkpoint the graphs too, to limit reindexing after a crash. They need not match this index exactly.
         requestGraphs(machine);
         return new StateCapture(groupId, index, term, membership, machine.save(), sections);
     }
 
-    /** Asks the builder to make those graphs durable that have changed. */
+    /** Requests that the index builder make all changed graphs durable. */
     static void requestGraphs(StateMachine machine) {
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped) {

@@ -3,9 +3,9 @@ package io.grape.store.checkpoint;
 import io.grape.store.state.CollectionStore;
 import java.nio.file.Path;
 
-/** Opens the store of a checkpoint. Any thread. */
+/** Opens checkpointed stores. Thread-safe. */
 @FunctionalInterface
 public interface StoreOpener {
-    /** Opens the store in a directory as a section describes it. */
+    /** Opens the store in a directory, in the state that the section describes. */
     CollectionStore open(Path directory, StoreSection section);
 }

@@ -17,38 +17,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives back the room of replaced and deleted points. Where two of three rows of a collection are dead, what lives is copied into a store
- * beside it ({@link StoreRenewal}), a few rows between two batches of entries ({@link CopyPace}), and searched through a graph of its own by the time that it takes
- * the place of the first. Another thread closes the first ({@link LeavingStores}); its files go with
- * the checkpoint after that.
+ * Reclaims space from overwritten and deleted points, one store per group at a time.
  *
- * <p>Each replica does so at {@link CopyTurn a moment of its own}: stores of the same points hash alike, and answer alike but for what a graph leaves out. A process that
- * dies meanwhile begins again, because no checkpoint names the second store. One store of a group at a time.
+ * <p>When two thirds of a store's rows are deleted, {@link StoreRenewal} copies the live rows to a new store between
+ * batches of entries, limited by {@link CopyPace}. The new store replaces the old one once its graph has caught up.
+ * {@link LeavingStores} closes the old store, and the next checkpoint deletes its files.
  *
- * <p>Thread: the apply agent's; {@link #directories} any.
+ * <p>Replicas compact independently at {@linkplain CopyTurn staggered times}. Compaction changes neither the state
+ * hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
+ *
+ * <p>Confined to the apply thread, except for {@link #directories}.
  */
 final class StoreRenewals {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRenewals.class);
 
-    /** Dead rows that are worth the work. */
+    /** Minimum number of deleted rows for compaction to be worthwhile. */
     private static final long LEAST_ROWS = 16_384;
 
     /**
-     * After a copy, before the next of a small store. A copy has to catch up with what is written meanwhile, so one that began each second
-     * under a flood would write a third of all rows twice, to save some megabytes.
+     * Delay after a compaction before a small store is compacted. Under heavy writes, frequent compactions would
+     * amplify writes for little space saved.
      */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long SMALL_BYTES = 256L << 20;
     private static final int SMALL_PARTS_OF_BUDGET = 4;
 
-    /** For the id map of the second store; then the apply thread makes it. */
+    /** Maximum wait for the new store's id map, after which the apply thread builds it. */
     private static final long PREPARING_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long MOST_UNLINKED_ROWS = 1_024;
 
     private static final long AGAIN_NS = TimeUnit.MINUTES.toNanos(10);
-    /** For graph and scrolls; then they have to do with what there is. */
+    /** Maximum wait for indexing and active scrolls, after which the store is replaced regardless. */
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final StateMachine machine;
@@ -65,7 +66,7 @@ final class StoreRenewals {
     private record Renewal(
             int collectionId, MappedStore from, MappedStore into, StoreRenewal copy, CopyPace pace, long beganNs) {}
 
-    /** @param leaving takes the stores that the machine discards */
+    /** @param leaving closes the stores that the state machine discards */
     StoreRenewals(
             StateMachine machine,
             StoreOpener opener,
@@ -83,10 +84,10 @@ final class StoreRenewals {
         this.restsUntilNs = nextNs;
     }
 
-    /** Returns the names of the directories of open stores. Any thread. */
+    /** Returns the directory names of all open stores. Thread-safe. */
     Set<String> directories() {
         Set<String> names = new HashSet<>();
-        // First: a store that is made no more is in the catalog by then, or closed.
+        // Read this first: it is cleared only after the target store has joined the catalog or been retired.
         String made = making;
         if (made != null) {
             names.add(made);
@@ -96,12 +97,12 @@ final class StoreRenewals {
                 names.add(mapped.directoryName());
             }
         }
-        // Last: a store is named here before it leaves the catalog.
+        // Read these last: a store is registered as retired before it leaves the catalog.
         names.addAll(leaving.directories());
         return names;
     }
 
-    /** Does a little of what is due, between two entries. */
+    /** Performs a bounded amount of compaction work. Call between entries. */
     int doWork() {
         long nowNs = clock.nanoTime();
         Renewal current = going;
@@ -111,7 +112,7 @@ final class StoreRenewals {
         try {
             return current == null ? begin(nowNs) : goOn(current, nowNs);
         } catch (VectorsException ex) {
-            LOG.warn("the room of dead rows is not given back now text=\"{}\"", ex.getMessage());
+            LOG.warn("Compaction failed and will be retried: error=\"{}\"", ex.getMessage());
             giveUp();
             nextNs = nowNs + AGAIN_NS;
             return 1;
@@ -120,7 +121,7 @@ final class StoreRenewals {
 
     private int begin(long nowNs) {
         nextNs = turn.after(nowNs);
-        // A copy might get the name of a store that has not been closed yet.
+        // The new store could get the same directory name as a store that is still closing.
         if (!leaving.isEmpty()) {
             return 0;
         }
@@ -151,13 +152,13 @@ final class StoreRenewals {
                 new int[0][]);
         making = section.directoryName();
         if (!(opener.open(directory.emptyStore(section.directoryName()), section) instanceof MappedStore into)) {
-            throw new IllegalStateException("collection " + collectionId + " is not in files");
+            throw new IllegalStateException("collection " + collectionId + " does not have a file-backed store");
         }
         StoreRenewal copy = new StoreRenewal(points, into.points());
         from.copiedBy(copy);
         going = new Renewal(collectionId, from, into, copy, new CopyPace(nowNs, points.rowCount()), nowNs);
         LOG.info(
-                "room of dead rows is being given back collection={} rows={} live={}",
+                "Compaction started: collection={} rows={} liveRows={}",
                 collectionId,
                 points.rowCount(),
                 points.size());
@@ -179,7 +180,7 @@ final class StoreRenewals {
         if (!current.copy().copy(looks)) {
             return 1;
         }
-        // Where points are written faster than they are linked, the first store has a tail as well.
+        // Compare the backlogs, because the old store also has unindexed rows when writes outpace indexing.
         long unlinked = current.into().unlinkedRows() - current.from().unlinkedRows();
         boolean isReady = unlinked <= MOST_UNLINKED_ROWS && !current.from().isScrolled(nowNs);
         if (!isReady && nowNs - current.beganNs() < PATIENCE_NS) {
@@ -192,14 +193,14 @@ final class StoreRenewals {
         making = null;
         restsUntilNs = nowNs + REST_NS;
         LOG.info(
-                "room of dead rows is given back with the next checkpoint collection={} rows={} ms={}",
+                "Compaction finished: collection={} rows={} durationMs={}",
                 current.collectionId(),
                 current.into().points().rowCount(),
                 TimeUnit.NANOSECONDS.toMillis(nowNs - current.beganNs()));
         return 1;
     }
 
-    /** Gives up what is half done; its files go with the next checkpoint. */
+    /** Aborts the running compaction, if any. The next checkpoint deletes its files. */
     void giveUp() {
         Renewal current = going;
         going = null;

@@ -6,22 +6,22 @@ import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 
 /**
- * What a checkpoint says of one collection's store.
+ * The part of a checkpoint manifest that describes one collection's store.
  *
- * @param collectionId of the collection
- * @param installedAt  index of the snapshot that brought the store's directory; 0 if it grew here; if it took the place of one whose
- *                     rows were mostly dead, the number of that one's last operation then, negative
- * @param shape        dimension and metric
- * @param manifest     rows, sequence and files at the checkpoint
- * @param checksums    CRC32C for each MiB of each file, as {@link StoreImage} reads it
+ * @param collectionId collection id
+ * @param installedAt origin of the store's directory: 0 if created locally, the snapshot index if installed from a
+ *     snapshot, or the negated sequence number of the source store if created by compaction
+ * @param shape dimension and metric
+ * @param manifest row counts, sequence number and files at the checkpoint
+ * @param checksums CRC32C of each block of each file, as read through {@link StoreImage}
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
 public record StoreSection(
         int collectionId, long installedAt, VectorShape shape, StoreManifest manifest, int[][] checksums) {
-    /** Bytes under one checksum. */
+    /** Size of a checksummed block. */
     public static final int BLOCK_BYTES = 1 << 20;
 
-    /** Returns the name of the store's directory within the group's collections. */
+    /** Returns the name of the store's directory within the group's directory. */
     public String directoryName() {
         return directoryName(collectionId, installedAt);
     }
@@ -33,7 +33,7 @@ public record StoreSection(
         return installedAt > 0 ? collectionId + "@" + installedAt : collectionId + "~" + -installedAt;
     }
 
-    /** Returns the section's value of a directory. */
+    /** Parses the {@code installedAt} value from a store's directory name. */
     static long installedAt(Path directory) {
         String name = directory.getFileName().toString();
         int at = Math.max(name.indexOf('@'), name.indexOf('~'));
@@ -41,12 +41,12 @@ public record StoreSection(
         return at >= 0 && name.charAt(at) == '~' ? -number : number;
     }
 
-    /** Returns the store's files at the checkpoint. */
+    /** Returns a view of the store's files as of the checkpoint. */
     public StoreImage image(Path collections) {
         return StoreImage.of(collections.resolve(directoryName()), shape, manifest);
     }
 
-    /** Returns the same of a store whose directory came with a snapshot. */
+    /** Returns a copy that refers to the directory with the given origin. */
     StoreSection movedTo(long newInstalledAt) {
         return new StoreSection(collectionId, newInstalledAt, shape, manifest, checksums);
     }

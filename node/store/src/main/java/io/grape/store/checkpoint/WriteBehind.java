@@ -9,14 +9,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Writes the blocks of a snapshot or a backup, and sends them to the disk a few at a time. Left to itself the system gathers gigabytes and
- * writes them at once, and each force of a journal on that disk waits behind them (docs/adr/0103). It promises no durability: the last blocks,
- * and the names of the files, are the caller's to force.
+ * Writes snapshot or backup blocks and syncs them in small increments. Otherwise the kernel would accumulate
+ * gigabytes of dirty pages, and their writeback would stall journal syncs on the same disk.
  *
- * <p>One thread at a time.
+ * <p>For durability, the caller must still sync the final blocks and the directory entries. Not thread-safe.
  */
 final class WriteBehind {
-    /** What a disk takes a millisecond or two for. */
+    /** Small enough to sync in one or two milliseconds. */
     static final int MOST_UNFORCED_BYTES = 2 << 20;
 
     private final CheckpointFiles files;
@@ -28,10 +27,11 @@ final class WriteBehind {
     }
 
     /**
-     * As {@link CheckpointFiles#writeAt}.
+     * Writes like {@link CheckpointFiles#writeAt}, and syncs if enough data is pending.
      *
-     * @throws IOException if the bytes cannot be written, as on a full disk; that may be tried again
-     * @throws FaultException IO_FAILURE if a force failed. That is final: the system tells of it once, so a later force would succeed without the bytes
+     * @throws IOException if the write fails, for example on a full disk; it may be retried
+     * @throws FaultException with {@code IO_FAILURE} if a sync fails. This is fatal, because the kernel reports the
+     *     error only once and a later sync would succeed despite the lost data
      */
     void writeAt(Path file, ByteBuffer bytes, long position) throws IOException {
         int length = bytes.remaining();
@@ -51,10 +51,10 @@ final class WriteBehind {
         try {
             files.force(file);
         } catch (NoSuchFileException removed) {
-            // A newer checkpoint takes away a snapshot that is no longer needed; nothing is wrong with the disk.
+            // Not a disk failure: a newer checkpoint deleted the obsolete snapshot.
             throw removed;
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot force " + file, ex);
+            throw CheckpointDirectory.failed("cannot sync " + file, ex);
         }
     }
 }

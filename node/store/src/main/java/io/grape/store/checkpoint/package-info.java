@@ -1,9 +1,10 @@
 /**
- * Checkpoints of a group's state: taken beside the running node, mapped again at the next start, streamed to followers.
+ * Checkpoints of a group's state. They are written while the node runs, memory-mapped at startup, and streamed to
+ * lagging followers as snapshots. Start with {@link GroupCheckpoints}.
  *
- * <p>{@link CheckpointAgent} shares the apply thread and captures a moment there; {@link Checkpointer}, a thread of its own,
- * forces the stores' files and writes the manifest; {@link GroupSnapshots} is what the consensus core sees, on the
- * pipeline's thread. {@link CheckpointRecovery} runs before any of them. Nothing here knows Aeron.
+ * <p>{@link CheckpointRecovery} runs first, at startup. {@link CheckpointAgent} captures the state on the apply
+ * thread. {@link Checkpointer} syncs the stores and writes the manifest in the background. {@link GroupSnapshots}
+ * serves the Raft core on the pipeline thread. This package does not depend on the transport.
  */
 @NullMarked
 package io.grape.store.checkpoint;

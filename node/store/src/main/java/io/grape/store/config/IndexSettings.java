@@ -6,53 +6,54 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.graph.GraphConfig;
 
 /**
- * Graphs of the collections. Nodes of a cluster may differ in it.
+ * Graph index settings. They may differ between the nodes of a cluster.
  *
- * @param enabled    whether there are any; without one every search is exact
- * @param minRows    rows of a collection from which it has a graph
- * @param maxTailMib MiB of vectors that may wait to be linked; beyond them the leader asks writers to wait
- * @param builders   threads that link, 1 to {@value #MOST_BUILDERS}
- * @param tails      how much of it waits for better times
+ * @param enabled whether to build graph indexes; if false, every search is exact
+ * @param minRows minimum number of rows before a collection is indexed
+ * @param maxTailMib maximum size of unindexed vectors, above which the leader applies backpressure to writes
+ * @param builders number of indexing threads, 1 to {@value #MOST_BUILDERS}
+ * @param tails limits on deferred indexing during bulk loads
  */
 public record IndexSettings(boolean enabled, int minRows, int maxTailMib, int builders, Tails tails) {
     private static final int MOST_BUILDERS = 64;
 
     /**
-     * What may wait to be linked while there are bulk writes.
+     * Limits how much indexing is deferred during a bulk load, per collection and group.
      *
-     * @param deferredMib MiB of vectors of a collection in a group, while nobody searches; 0 links at once
-     * @param searchedKib KiB of the same while there are searches; beyond twice as much bulk writes are let in more slowly than rows are linked
+     * @param deferredMib size of vectors that may stay unindexed when there are no searches; 0 indexes immediately
+     * @param searchedKib the same limit when there are searches; above twice this size, bulk writes are throttled
+     *     below the indexing rate
      */
     public record Tails(int deferredMib, int searchedKib) {
-        /** The usual ones: what arrives beside searches is compared row by row, by each of them. */
+        /** The defaults. The limit during searches is low because every search scans all unindexed rows. */
         public static final Tails DEFAULT = new Tails(128, 256);
 
-        /** Checks the values. */
+        /** Validates the limits. */
         public Tails {
             if (deferredMib < 0 || searchedKib < 1) {
                 throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
-                        "index.deferred-tail-mib must be at least 0, index.searched-tail-kib at least 1");
+                        "index.bulk-unindexed-mib must be at least 0 and index.search-unindexed-kib at least 1, " + "but they are " + deferredMib + " and " + searchedKib);
             }
         }
     }
 
-    /** Checks the values. */
+    /** Validates the settings. */
     public IndexSettings {
         if (minRows < 1 || maxTailMib < 1) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.min-rows and index.max-tail-mib must be at least 1");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.min-rows and index.max-unindexed-mib must be at least 1, but are " + minRows + " and " + maxTailMib);
         }
         if (builders < 1 || builders > MOST_BUILDERS) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.builders must be within 1.." + MOST_BUILDERS);
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.builders must be within 1.." + MOST_BUILDERS + ", but is " + builders);
         }
     }
 
-    /** Returns a graph from 2,000 rows on a tail of 256 MiB and one thread. */
+    /** Returns the defaults: indexing starts at 2,000 rows, allows 256 MiB of unindexed vectors and uses one thread. */
     public static IndexSettings defaults() {
         return new IndexSettings(
                 true, IndexConfig.DEFAULT_MIN_ROWS, (int) (IndexConfig.DEFAULT_MAX_TAIL_BYTES >> 20), 1, Tails.DEFAULT);
     }
 
-    /** Returns the same for a collection. */
+    /** Returns the index configuration for a collection with the given dimension. */
     public IndexConfig forDimension(int dimension) {
         return new IndexConfig(enabled, minRows, (long) maxTailMib << 20, GraphConfig.of(dimension));
     }

@@ -1,19 +1,19 @@
 package io.grape.store.config;
 
 /**
- * What a node accepts; above it is a refusal, never an error later.
+ * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.
  *
- * @param maxMessageLength bytes of one request
- * @param maxBatchPoints   points of one upsert, delete or get
- * @param maxK             neighbours of one search
- * @param maxPayloadLength bytes of one point's payload
- * @param maxSessions      open sessions
- * @param maxClients       clients whose sequences the replicated state remembers; the leader's counts
- * @param maxCollections   live collections; the leader's counts
- * @param maxDimension     dimension of a new collection
- * @param inFlightBytes    writes that may be in a group's log and not committed
- * @param budgetBytes      off-heap bytes of one collection
- * @param nodeBudgetBytes  off-heap bytes of all collections of the node
+ * @param maxMessageLength maximum request size in bytes
+ * @param maxBatchPoints maximum number of points in an upsert, delete or get
+ * @param maxK maximum number of results per search
+ * @param maxPayloadLength maximum payload size per point in bytes
+ * @param maxSessions maximum number of open sessions
+ * @param maxClients maximum number of clients in the deduplication table; the leader's value applies
+ * @param maxCollections maximum number of collections; the leader's value applies
+ * @param maxDimension maximum dimension of a new collection
+ * @param inFlightBytes maximum size of uncommitted writes in a group's log
+ * @param budgetBytes off-heap limit per collection
+ * @param nodeBudgetBytes off-heap limit for all collections on the node
  */
 public record NodeLimits(
         int maxMessageLength,
@@ -27,16 +27,16 @@ public record NodeLimits(
         long inFlightBytes,
         long budgetBytes,
         long nodeBudgetBytes) {
-    /** Largest dimension of a collection. */
+    /** Maximum dimension of a collection. */
     public static final int MAX_DIMENSION = 4096;
 
-    /** Widest search of a graph that a request may ask for. */
+    /** Maximum candidate list size of a graph search. */
     public static final int MAX_EF = 4096;
 
-    /** Most ids that a search may allow or deny. */
+    /** Maximum number of ids in a search's allow or deny list. */
     public static final int MAX_FILTER_IDS = 4096;
 
-    /** Checks the values. */
+    /** Validates the limits. */
     public NodeLimits {
         if (maxMessageLength < 32 * 1024
                 || maxBatchPoints < 1
@@ -49,14 +49,14 @@ public record NodeLimits(
                 || budgetBytes < 1
                 || nodeBudgetBytes < 1) {
             throw new IllegalArgumentException(
-                    "limits must be positive, and a message must be allowed at least 32 KiB for one vector");
+                    "limits must be positive, and maxMessageLength and inFlightBytes must be at least 32 KiB");
         }
         if (maxDimension < 1 || maxDimension > MAX_DIMENSION) {
-            throw new IllegalArgumentException("a dimension is 1 to " + MAX_DIMENSION);
+            throw new IllegalArgumentException("maxDimension must be between 1 and " + MAX_DIMENSION + ", but is " + maxDimension);
         }
     }
 
-    /** Returns the limits of a node that is told nothing else. */
+    /** Returns the default limits. */
     public static NodeLimits defaults() {
         return new NodeLimits(
                 128 * 1024, 1024, 1024, 64 * 1024, 256, 4096, 64, MAX_DIMENSION, 64L << 20, 8L << 30, 32L << 30);

@@ -12,9 +12,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Proposes, for a group that this node leads, now and then that its replicas digest their shards, and then what this one found.
+ * Drives periodic consistency checks while this node leads a group. It proposes a {@code DigestMark}, at which every
+ * replica digests its shards, and then proposes the leader's digests for comparison.
  *
- * <p>Thread: the inbound agent's.
+ * <p>Confined to the ingress thread.
  */
 public final class DigestDuty {
     private static final int SHARDS_AN_ENTRY = 512;
@@ -33,18 +34,18 @@ public final class DigestDuty {
     private long checkId;
     private boolean isStarted;
 
-    /** Where commands go. */
+    /** Proposes commands to the group's log. */
     @FunctionalInterface
     public interface Target {
-        /** Returns false when there is no room now. */
+        /** Proposes a command, or returns false if back-pressured. */
         boolean offer(DirectBuffer command, int length);
     }
 
     /**
-     * @param digests    of this node's replica
-     * @param leads      whether this node leads the group
-     * @param target     the group's log
-     * @param intervalNs between two marks; the first comes a tenth of it after the start
+     * @param digests the local replica's digests
+     * @param leads whether this node is the group's leader
+     * @param target proposes to the group's log
+     * @param intervalNs time between checks; the first starts after a tenth of the interval
      */
     public DigestDuty(GroupDigests digests, BooleanSupplier leads, Target target, long intervalNs) {
         this.digests = digests;
@@ -53,16 +54,16 @@ public final class DigestDuty {
         this.intervalNs = intervalNs;
     }
 
-    /** Does what is due. */
+    /** Proposes a mark or pending results, if any are due. Returns the work count. */
     @HotPath
     public int doWork(long nowNs) {
         if (!isStarted) {
             isStarted = true;
             markedNs = nowNs - intervalNs + intervalNs / 10;
-            // What was found before this process began to count is told by whoever leads now.
+            // Do not report digests computed before this task started.
             telling = digests.contents();
         }
-        // While this replica walks, others that are slower or faster would go on with another mark than it does.
+        // A new mark during the scan could leave faster and slower replicas scanning different marks.
         boolean isDue = nowNs - markedNs >= intervalNs && !digests.isWalking();
         boolean hasNews = digests.contents().index() != telling.index() || !toTell.isEmpty();
         return (isDue || hasNews) && leads.getAsBoolean() ? lead(nowNs, isDue) : 0;

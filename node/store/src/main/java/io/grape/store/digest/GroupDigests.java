@@ -17,10 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica's digests of its shards, and whether they are those of the group's leader.
+ * Computes a replica's shard digests and compares them with the leader's. A mark that is superseded before its scan
+ * starts is skipped, which keeps log replay cheap.
  *
- * <p>Threads: {@link #mark} and {@link #expect} are the apply agent's, {@link #doWork} and {@link #close} the background thread's; the rest
- * is for any. A mark that is followed by another before anybody walked is forgotten, so replaying a log costs nothing.
+ * <p>The apply thread calls {@link #mark} and {@link #expect}. A background thread calls {@link #doWork} and
+ * {@link #close}. The other methods are thread-safe.
  */
 public final class GroupDigests implements ShardChecks, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupDigests.class);
@@ -29,7 +30,7 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
     private final int shardBits;
     private final AtomicReference<@Nullable ShardWalk> next = new AtomicReference<>();
     private final ConcurrentLinkedQueue<Expected> told = new ConcurrentLinkedQueue<>();
-    /** What waits for a walk that is slower than the leader's: the one that is going on, or the next. */
+    /** Leader digests whose local scan is still running or queued. */
     private final Set<Expected> waiting = new HashSet<>();
 
     private final AtomicIntegerArray damaged;
@@ -49,7 +50,7 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
         this.damaged = new AtomicIntegerArray(shardCount);
     }
 
-    /** Returns the group. */
+    /** Returns the group id. */
     public int groupId() {
         return groupId;
     }
@@ -72,10 +73,10 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
     }
 
     /**
-     * Walks on, and compares what can be compared.
+     * Advances the scan and compares the digests that are available.
      *
-     * @param rows that are looked at
-     * @return work done
+     * @param rows maximum number of rows to digest
+     * @return the work count
      */
     public int doWork(int rows) {
         int work = walkOn(rows);
@@ -106,14 +107,14 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
             if (closed.reason() != Reason.STORE_CLOSED) {
                 throw closed;
             }
-            // A collection was dropped, or a snapshot came: the next mark is walked from the start.
+            // A collection was dropped or a snapshot was installed. Abandon the scan and wait for the next mark.
             going.close();
             walk = null;
         }
         return 1;
     }
 
-    /** Whether there is nothing to wait for any more. */
+    /** Compares a digest if possible. Returns false only if its local scan is still pending. */
     private boolean isSettled(Expected each) {
         return compare(each) || !(isOf(walk, each) || isOf(next.get(), each));
     }
@@ -122,7 +123,7 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
         return walk != null && walk.index() == each.markIndex();
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean compare(Expected each) {
         ShardContents mine = contents;
         if (mine.index() != each.markIndex()) {
@@ -134,8 +135,7 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
         if (differs) {
             mismatches++;
             LOG.error(
-                    "group={} shard={} index={} rows={} of the leader={}: this replica does not hold what the leader"
-                            + " holds; compare with the third replica and replace the one that is alone",
+                    "Replica diverged from the leader: group={} shard={} index={} rows={} leaderRows={}. " + "Compare both with a third replica and replace the one that differs",
                     groupId,
                     each.shard(),
                     each.markIndex(),
@@ -147,12 +147,12 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
         return true;
     }
 
-    /** Returns whether a mark is being walked, or is to be. */
+    /** Returns whether a scan is running or queued. */
     public boolean isWalking() {
         return next.get() != null || walk != null;
     }
 
-    /** Returns what this replica held at the last entry that was walked to its end. */
+    /** Returns the result of the last completed scan. */
     public ShardContents contents() {
         return contents;
     }
@@ -162,12 +162,12 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
         return damaged.get(shard) != 0;
     }
 
-    /** Returns how many comparisons found a difference. */
+    /** Returns the number of comparisons that found a difference. */
     public long mismatches() {
         return mismatches;
     }
 
-    /** Returns how many shards were compared with the leader's. */
+    /** Returns the number of shard digests compared with the leader's. */
     public long compared() {
         return compared;
     }

@@ -15,21 +15,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Counts the rows of each shard of a group, live and deleted, as they lie in its stores: it walks over the ids of all rows, a bounded number at
- * a time, and begins again when something was written. So the numbers are right after a restart, a snapshot and a hand-off too, and
- * writing costs nothing for it. On its way it has the stores list their rows by shard, for hand-offs.
+ * Counts the live and deleted rows of each shard in a group by scanning row ids incrementally. The scan repeats when
+ * the stores change, so counts are correct after a restart, snapshot or migration, at no cost to the write path. It
+ * also builds each store's shard-to-row index, which migrations use.
  *
- * <p>Each collection is counted as of the moment at which the walk began. Thread: the upkeep agent's.
+ * <p>Counts reflect a read snapshot taken at the start of the scan. Confined to the monitoring thread.
  */
 public final class RowCensus implements AutoCloseable {
-    /** From the end of a walk, or a look that found nothing new, to the next look. */
+    /** Delay after a scan, or after a poll that found no change, until the next poll. */
     static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final int shardBits;
     private final Supplier<Catalog> catalog;
     private final ArrayDeque<Counted> left = new ArrayDeque<>();
     private RowCounts counts = new RowCounts();
-    /** Between two walks the counts before the last, whose room the next one takes. */
+    /** Filled by the current scan, then swapped with {@link #counts} for reuse. */
     private RowCounts counting = new RowCounts();
 
     private boolean isWalking;
@@ -39,7 +39,7 @@ public final class RowCensus implements AutoCloseable {
 
     private record Counted(CollectionStore store, StoreReader reader, Counter counter) {}
 
-    /** Counts every row, and asks to be shown none. */
+    /** A filter that counts every row and accepts none, so only ids are read. */
     private final class Counter implements IdFilter, RowLists.ListOf {
         private final int collectionId;
 
@@ -66,7 +66,7 @@ public final class RowCensus implements AutoCloseable {
 
     /**
      * @param shardCount number of shards, a power of two
-     * @param catalog    of the group, newest
+     * @param catalog supplies the group's current catalog
      */
     public RowCensus(int shardCount, Supplier<Catalog> catalog) {
         this.shardBits = Integer.numberOfTrailingZeros(shardCount);
@@ -74,10 +74,10 @@ public final class RowCensus implements AutoCloseable {
     }
 
     /**
-     * Goes on.
+     * Starts a scan if one is due, or continues the current one.
      *
-     * @param rows that are looked at
-     * @return whether there are more to look at
+     * @param rows maximum number of rows to visit
+     * @return whether a scan is still in progress
      */
     public boolean doWork(int rows, long nowNs) {
         try {
@@ -88,7 +88,7 @@ public final class RowCensus implements AutoCloseable {
             if (closed.reason() != Reason.STORE_CLOSED) {
                 throw closed;
             }
-            // A collection was dropped, or a snapshot came: what was counted of it is void.
+            // A collection was dropped or a snapshot was installed, so the partial counts are invalid.
             close();
         }
         return isWalking;
@@ -106,8 +106,8 @@ public final class RowCensus implements AutoCloseable {
     }
 
     /**
-     * Differs when a row was written or deleted, a collection made or dropped, or its store replaced: another one of the same points has fewer
-     * dead rows, and no lists.
+     * Returns a hash that changes with the rows, the collections or the store instances. Instances matter because a
+     * compacted store has the same points, but fewer deleted rows and no shard index.
      */
     private static long stateOf(Catalog of) {
         long hash = 1;
@@ -151,12 +151,12 @@ public final class RowCensus implements AutoCloseable {
         }
     }
 
-    /** Returns what was counted last; valid until the next {@link #doWork}. */
+    /** Returns the counts of the last completed scan, valid until the next {@link #doWork}. */
     public RowCounts counts() {
         return counts;
     }
 
-    /** Ends a walk that goes on. */
+    /** Abandons the current scan, if any. */
     @Override
     public void close() {
         isWalking = false;

@@ -4,20 +4,21 @@ import java.util.BitSet;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
- * How many rows of each shard a group's stores held at one moment. Only shards with rows take room: a thousand groups have one each.
+ * Live and deleted row counts per shard at one point in time. Storage is sparse, because in a cluster with many
+ * groups each owns few shards.
  *
- * <p>Thread: that of the census, which uses it again.
+ * <p>Not thread-safe; {@link RowCensus} reuses instances.
  */
 public final class RowCounts {
     private final Long2LongCounterMap live = new Long2LongCounterMap(0);
     private final Long2LongCounterMap deleted = new Long2LongCounterMap(0);
 
-    /** Shards with rows. It spares the look-up of the others, since whoever asks goes through all. */
+    /** Shards that have rows. Avoids map lookups for the others, since callers iterate over all shards. */
     private final BitSet held = new BitSet();
 
     private long walk;
 
-    /** Forgets what was counted, for the walk of this number, from 1. */
+    /** Clears the counts for a new scan. Scans are numbered from 1. */
     public void begin(long number) {
         walk = number;
         held.clear();
@@ -25,34 +26,34 @@ public final class RowCounts {
         deleted.clear();
     }
 
-    /** Counts rows of points. */
+    /** Adds to a shard's live row count. */
     public void addLive(int shard, long rows) {
         held.set(shard);
         live.getAndAdd(shard, rows);
     }
 
-    /** Counts rows whose points were deleted or replaced, and which still take room. */
+    /** Adds to a shard's count of deleted or overwritten rows that await compaction. */
     public void addDeleted(int shard, long rows) {
         held.set(shard);
         deleted.getAndAdd(shard, rows);
     }
 
-    /** Returns the number of the walk that counted them. */
+    /** Returns the number of the scan that produced these counts. */
     public long walk() {
         return walk;
     }
 
-    /** Returns whether anything was counted. */
+    /** Returns whether a scan has produced counts. */
     public boolean isKnown() {
         return walk > 0;
     }
 
-    /** Returns the rows of a shard's points; 0 while nothing was counted. */
+    /** Returns a shard's live row count, or 0 before the first scan. */
     public long live(int shard) {
         return held.get(shard) ? live.get(shard) : 0;
     }
 
-    /** Returns the rows of a shard's deleted or replaced points; 0 while nothing was counted. */
+    /** Returns a shard's count of deleted or overwritten rows, or 0 before the first scan. */
     public long deleted(int shard) {
         return held.get(shard) ? deleted.get(shard) : 0;
     }

@@ -4,9 +4,9 @@ import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.store.state.Catalog;
 import java.util.function.IntPredicate;
 
-/** Hears the entries of a group that compare its replicas. Thread: the apply agent's. */
+/** Receives a group's consistency check entries as they are applied. Called on the apply thread. */
 public interface ShardChecks {
-    /** Compares nothing. */
+    /** Ignores all entries. */
     ShardChecks NONE = new ShardChecks() {
         @Override
         public void mark(long index, Catalog catalog, IntPredicate owns) {}
@@ -16,12 +16,12 @@ public interface ShardChecks {
     };
 
     /**
-     * The rows are to be digested as they are now.
+     * Requests a digest of the rows as of this log index.
      *
-     * @param owns which shards the group owns now
+     * @param owns tests whether the group currently owns a shard
      */
     void mark(long index, Catalog catalog, IntPredicate owns);
 
-    /** What the leader found; valid during the call. */
+    /** Receives the leader's digests. The decoder is valid only during the call. */
     void expect(DigestResultDecoder result);
 }

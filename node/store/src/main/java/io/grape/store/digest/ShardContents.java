@@ -4,14 +4,14 @@ import io.grape.shards.migration.ContentDigest;
 import java.util.Map;
 
 /**
- * What a replica held of each shard at one entry of its log. Immutable; any thread.
+ * The digest and size of each shard of a replica at one log index. Immutable.
  *
- * @param index   of the entry
- * @param digests of the shards that the group owned
- * @param bytes   of vectors and payloads of those shards
+ * @param index log index of the digest mark
+ * @param digests digest of each shard that the group owned
+ * @param bytes size of each shard's vectors and payloads
  */
 public record ShardContents(long index, Map<Integer, ContentDigest> digests, Map<Integer, Long> bytes) {
-    /** Nothing was looked at yet. */
+    /** The value before the first scan completes. */
     public static final ShardContents NONE = new ShardContents(0, Map.of(), Map.of());
 
     /** Copies the maps. */
@@ -25,7 +25,7 @@ public record ShardContents(long index, Map<Integer, ContentDigest> digests, Map
         return digests.getOrDefault(shard, ContentDigest.EMPTY);
     }
 
-    /** Returns the bytes of a shard. */
+    /** Returns the size of a shard's vectors and payloads in bytes. */
     public long bytes(int shard) {
         return bytes.getOrDefault(shard, 0L);
     }

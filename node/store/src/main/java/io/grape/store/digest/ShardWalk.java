@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * Visits every row of a group as it was at one entry, a bounded number at a time, and digests it with its shard.
+ * Incrementally computes a digest per shard over a group's rows as of one log index.
  *
- * <p>Made by the apply agent, which pins the moment; everything after that is one other thread's.
+ * <p>The apply thread constructs the scan, which pins a read snapshot, and hands it to a single background thread.
  */
 final class ShardWalk implements AutoCloseable {
     private final long index;
@@ -46,10 +46,11 @@ final class ShardWalk implements AutoCloseable {
     }
 
     /**
-     * Goes on.
+     * Digests up to the given number of rows.
      *
-     * @return whether it is at its end
-     * @throws io.grape.vectors.model.VectorsException STORE_CLOSED when a collection was dropped meanwhile, or a snapshot came
+     * @return whether the scan is complete
+     * @throws io.grape.vectors.model.VectorsException with {@code STORE_CLOSED} if a collection was dropped or a
+     *     snapshot was installed during the scan
      */
     boolean step(int rows) {
         for (int i = 0; i < rows; i++) {

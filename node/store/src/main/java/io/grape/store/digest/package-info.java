@@ -1,19 +1,16 @@
 /**
- * Whether replicas hold the same rows: each digests its shards as they are at one entry of the log, and compares with what the group's
- * leader found.
+ * Replica consistency checks. Each replica digests its shards at the same log index and compares the result with the
+ * leader's.
  *
- * <pre>
- *  DigestDuty (inbound thread)   the leader proposes DigestMark ...............  and then DigestResult
- *        |                                     |                                       ^      |
- *        v                                     v  apply agent of each replica          |      v
- *  log of the group  ------------------->  GroupDigests.mark: pins a moment            |  GroupDigests.expect
- *                                              |                                       |      |
- *                                              v  background thread                    |      v
- *                                          walks the rows, a digest a shard  ----------+   compares: alarm
- * </pre>
+ * <ol>
+ *   <li>{@link io.grape.store.digest.DigestDuty} on the leader proposes a {@code DigestMark}.
+ *   <li>Each replica pins a read snapshot when it applies the mark.
+ *   <li>{@link io.grape.store.digest.GroupDigests} computes a digest per shard on a background thread.
+ *   <li>The leader proposes its digests as a {@code DigestResult}.
+ *   <li>Each replica compares them with its own and reports any mismatch.
+ * </ol>
  *
- * <p>Nothing of it is replicated state: an entry only says when to look and what the leader saw. It also gives rows and bytes of each
- * shard.
+ * <p>These entries do not change replicated state. The package also provides row counts and sizes per shard.
  */
 @NullMarked
 package io.grape.store.digest;

@@ -7,13 +7,13 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A step of a shard's hand-off was committed and applied here: by group 0, by the source or by the destination. */
-@Name("io.grape.Handoff")
-@Label("Hand-off")
+/** Emitted when a local replica of the metadata, source or destination group applies a shard migration step. */
+@Name("io.grape.Migration")
+@Label("Shard migration")
 @Category("Grape")
-@Description("A step of a shard's hand-off was applied here")
+@Description("A shard migration step was applied on this node")
 @StackTrace(false)
-@SuppressWarnings("UnusedVariable") // the recorder reads the fields
+@SuppressWarnings("UnusedVariable") // read by Flight Recorder
 final class HandoffEvent extends Event {
     @Label("Migration")
     private final long migration;
@@ -34,7 +34,7 @@ final class HandoffEvent extends Event {
         this.index = index;
     }
 
-    /** Records a step. Thread: the one that applies. */
+    /** Emits the event. Called on the apply thread. */
     static void record(long migration, int shard, String step, long index) {
         new HandoffEvent(migration, shard, step, index).commit();
     }

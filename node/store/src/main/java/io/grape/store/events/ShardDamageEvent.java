@@ -7,13 +7,13 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A replica holds other rows of a shard than the group's leader. */
-@Name("io.grape.ShardDamage")
-@Label("Shard damage")
+/** Emitted when a replica's shard digest differs from the leader's. */
+@Name("io.grape.ShardDivergence")
+@Label("Shard divergence")
 @Category("Grape")
-@Description("The rows of a shard are not those of the group's leader at the same entry of the log")
+@Description("The rows of a shard differ from the leader's at the same log index")
 @StackTrace(false)
-@SuppressWarnings("UnusedVariable") // the recorder reads the fields
+@SuppressWarnings("UnusedVariable") // read by Flight Recorder
 final class ShardDamageEvent extends Event {
     @Label("Group")
     private final int groupId;
@@ -30,7 +30,7 @@ final class ShardDamageEvent extends Event {
         this.index = index;
     }
 
-    /** Records a difference. */
+    /** Emits the event. */
     static void record(int groupId, int shard, long index) {
         new ShardDamageEvent(groupId, shard, index).commit();
     }

@@ -9,17 +9,17 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The shards that a group answers reads of, at one moment. Immutable; any thread.
+ * An immutable snapshot of the shards for which a group serves reads.
  *
- * @param cover  all of them
- * @param sealed numbers of those that nobody writes to, because they are being handed over, 2 bytes each: another group may answer for
- *     them too, with the same rows
+ * @param cover count and hash of all readable shards
+ * @param sealed 2-byte ids of the shards whose writes are frozen for migration; another group may serve the same rows
+ *     for them
  */
 public record AnsweredShards(ShardCover cover, DirectBuffer sealed) {
-    /** No shard. */
+    /** The empty set. */
     public static final AnsweredShards NONE = new AnsweredShards(ShardCover.NONE, new UnsafeBuffer(new byte[0]));
 
-    /** As many as a reply has room for; who asks for all points asks again where there are more. */
+    /** Maximum number of sealed shards listed in a reply. With more, a client that needs full coverage retries. */
     private static final int MOST_NAMED = 512;
 
     static AnsweredShards of(GroupShards shards, int shardCount) {

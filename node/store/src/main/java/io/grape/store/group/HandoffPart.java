@@ -9,14 +9,14 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * What an entry of a data group's log says of one shard's hand-off. An entry may hold several commands, one behind the other, all of
- * one action.
+ * The migration command for one shard in a data group's log. An entry may hold several consecutive commands with the
+ * same action.
  *
- * @param migrationId of group 0
- * @param otherGroup  source for a destination, destination for a source
- * @param shardEpoch  of the shard after the commit
- * @param sealedIndex to compare with, of VERIFY
- * @param sealed      likewise
+ * @param migrationId id assigned by the metadata group
+ * @param otherGroup the source group in the destination's log, and vice versa
+ * @param shardEpoch the shard's epoch after the migration commits
+ * @param sealedIndex for {@code VERIFY}, the index at which the source sealed the shard
+ * @param sealed for {@code VERIFY}, the source's digest at that index
  */
 record HandoffPart(long migrationId, int otherGroup, long shardEpoch, long sealedIndex, ContentDigest sealed) {
     /** Returns the action of an entry. */
@@ -26,7 +26,7 @@ record HandoffPart(long migrationId, int otherGroup, long shardEpoch, long seale
                 .action();
     }
 
-    /** Returns the parts of an entry by their shard; the last one counts where a shard is named twice. */
+    /** Decodes an entry's commands, keyed by shard. If a shard appears twice, the last command wins. */
     static Map<Integer, HandoffPart> read(DirectBuffer payload, int offset, int length) {
         HandoffCommandDecoder command = new HandoffCommandDecoder();
         MessageHeaderDecoder header = new MessageHeaderDecoder();

@@ -5,11 +5,11 @@ import io.grape.store.state.StateMachine;
 import java.util.function.LongSupplier;
 
 /**
- * One group of which this node holds a replica, as requests see it. Any thread, within what the parts allow.
+ * A group's local replica, as used by request handlers. Each component documents its own thread safety.
  *
- * @param groupId      0 for the metadata group
- * @param state        its state machine
- * @param appliedIndex last entry applied; read before the state is, so that an answer never claims too much
- * @param status       its consensus state
+ * @param groupId group id, 0 for the metadata group
+ * @param state the replica's state machine
+ * @param appliedIndex last applied index; read it before the state, so that a response never overstates its freshness
+ * @param status the replica's Raft status
  */
 public record HostedGroup(int groupId, StateMachine state, LongSupplier appliedIndex, GroupStatus status) {}

@@ -7,9 +7,12 @@ import io.grape.shards.ShardTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of which this node holds a replica, and the shard table as group 0 has it here. Immutable; any thread. */
+/**
+ * The groups with a replica on this node, and the local copy of the shard table. The set of groups is fixed.
+ * Thread-safe.
+ */
 public final class HostedGroups {
-    /** The metadata group: collections, shard table, members. */
+    /** Id of the metadata group, which holds the catalog, the shard table and the cluster membership. */
     public static final int METADATA = 0;
 
     private static final int EVERYWHERE = -1;
@@ -22,24 +25,24 @@ public final class HostedGroups {
     private volatile Held held = new Held(-1, new boolean[0], new boolean[0]);
 
     /**
-     * Of which groups this node is a member, by one table.
+     * This node's group memberships in one version of the shard table.
      *
-     * @param epoch   of the table
-     * @param absent  by group id: groups of the table without this node
-     * @param present by group id: groups of the table with this node
+     * @param epoch table epoch
+     * @param absent by group id, whether the table lists the group without this node
+     * @param present by group id, whether the table lists the group with this node
      */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Held(long epoch, boolean[] absent, boolean[] present) {}
 
-    /** As given, for a node that is a member of every group. */
+    /** Creates an instance for a node that is a member of every group. */
     public HostedGroups(List<HostedGroup> groups, ShardRouter router) {
         this(groups, router, EVERYWHERE);
     }
 
     /**
-     * @param groups with the metadata group among them
-     * @param router the table that group 0 keeps
-     * @param nodeId this node
+     * @param groups the local replicas, including that of the metadata group
+     * @param router provides the metadata group's shard table
+     * @param nodeId this node's id
      */
     public HostedGroups(List<HostedGroup> groups, ShardRouter router, int nodeId) {
         this.nodeId = nodeId;
@@ -52,7 +55,7 @@ public final class HostedGroups {
             byId[group.groupId()] = group;
         }
         if (byId[METADATA] == null) {
-            throw new IllegalArgumentException("every node holds a replica of group 0");
+            throw new IllegalArgumentException("hosted groups must include the metadata group (group 0)");
         }
     }
 
@@ -62,14 +65,18 @@ public final class HostedGroups {
         return groupId >= 0 && groupId < byId.length ? byId[groupId] : null;
     }
 
-    /** Returns whether this node may answer for a group: by the newest table it is a member, or the table does not name the group. */
+    /**
+     * Returns whether this node may serve a group. False only if the latest table lists the group without this node.
+     */
     @HotPath
     public boolean holds(int groupId) {
         boolean[] absent = held().absent();
         return nodeId == EVERYWHERE || groupId >= absent.length || !absent[groupId];
     }
 
-    /** Returns whether the newest table names the group with this node among its members; group 0 is everybody's. */
+    /**
+     * Returns whether the latest table lists this node as a member of the group. Always true for the metadata group.
+     */
     public boolean serves(int groupId) {
         boolean[] present = held().present();
         return nodeId == EVERYWHERE || groupId == METADATA || (groupId < present.length && present[groupId]);
@@ -96,27 +103,27 @@ public final class HostedGroups {
         return next;
     }
 
-    /** Returns whether group 0 has the collection already, so that this group, which does not, will. */
+    /** Given a collection that a data group lacks, returns whether the metadata group has it and will propagate it. */
     @HotPath
     public boolean isOnItsWay(HostedGroup group, int collectionId) {
         return group.groupId() != METADATA && metadata().state().catalog().byId(collectionId) != null;
     }
 
-    /** Returns group 0. */
+    /** Returns the metadata group. */
     public HostedGroup metadata() {
         HostedGroup metadata = byId[METADATA];
         if (metadata == null) {
-            throw new IllegalStateException("checked in the constructor");
+            throw new IllegalStateException("the metadata group is missing");
         }
         return metadata;
     }
 
-    /** Returns this node's number, or -1 if it is a member of every group. */
+    /** Returns this node's id, or -1 if it is treated as a member of every group. */
     public int nodeId() {
         return nodeId;
     }
 
-    /** Returns all groups by ascending id, group 0 first. */
+    /** Returns all groups by ascending id, starting with the metadata group. */
     public List<HostedGroup> all() {
         return all;
     }
@@ -126,7 +133,7 @@ public final class HostedGroups {
         return data;
     }
 
-    /** Returns the newest shard table that group 0 has here. */
+    /** Returns the router for the latest locally applied shard table. */
     public ShardRouter router() {
         return router;
     }

@@ -40,21 +40,24 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards that a data group owns, by its own log, and those that are on their way out of it or into it: what its writes are
- * judged by, and what the commands of a hand-off do here.
+ * Tracks which shards a data group owns, exports or imports, as determined by its own log. Checks writes against that
+ * ownership and applies migration commands. {@link OwnedShardsCodec} specifies the serialized form.
  *
- * <p>Thread: the apply agent's writes; any reads. A change of what is owned is a new snapshot behind one volatile write; while
- * rows come or go with it {@link #coverVersion} is odd, so that a search can tell that it saw neither the one nor the other. {@link
- * OwnedShardsCodec} draws the saved state.
+ * <p>Only the apply thread modifies this object; any thread may read it. Ownership changes are published as immutable
+ * snapshots. {@link #coverVersion} acts as a seqlock: it is odd while a shard's rows are being added or removed, so
+ * that a search can detect an inconsistent read.
  */
 public final class OwnedShards implements GroupCommands {
-    /** Most commands of hand-offs in one entry, which has no more than 2 KiB so. */
+    /** Maximum number of migration commands per log entry, which keeps an entry within 2 KiB. */
     public static final int MOST_TOGETHER = 30;
 
-    /** Points that an export remembers to have changed; more, and the migration is aborted. */
+    /** Maximum number of changed points tracked during an export. Exceeding it aborts the migration. */
     private static final int MAX_CHANGES = 1 << 18;
 
-    /** Bits of a version below those of the shard's epoch: 17 million million entries of a group's log. */
+    /**
+     * Low bits of a point version that hold the log index (about 17 trillion entries). The high bits hold the shard
+     * epoch.
+     */
     private static final int INDEX_BITS = 44;
 
     private final int shardBits;
@@ -70,7 +73,7 @@ public final class OwnedShards implements GroupCommands {
     private final ShardCounters counters;
     private final long[] epochs;
     private final OwnershipHash hash;
-    /** Whether any shard here has had another owner; until then no version needs its epoch looked up. */
+    /** Whether any shard has changed owner. Until then, computing a version needs no epoch lookup. */
     private boolean hasMoved;
 
     private @Nullable GroupRows rows;
@@ -80,12 +83,12 @@ public final class OwnedShards implements GroupCommands {
     private Set<Integer> told = Set.of();
     private ShardChecks checks = ShardChecks.NONE;
 
-    /** Begins with the shards that a table gives to a group. */
+    /** Creates the state with the shards that the initial table assigns to the group. */
     public OwnedShards(int groupId, ShardTable first) {
         this(groupId, first, HandoffGuards.ALL);
     }
 
-    /** For simulations that take a guard out; everyone else has all of them. */
+    /** Creates the state with the given safety guards. Only simulations disable any. */
     public OwnedShards(int groupId, ShardTable first, HandoffGuards guards) {
         int shardCount = first.shardCount();
         shardBits = Integer.numberOfTrailingZeros(shardCount);
@@ -112,7 +115,7 @@ public final class OwnedShards implements GroupCommands {
         staged.bind(groupRows);
     }
 
-    /** Returns the number of shards of the cluster. */
+    /** Returns the number of shards in the cluster. */
     public int shardCount() {
         return 1 << shardBits;
     }
@@ -129,35 +132,35 @@ public final class OwnedShards implements GroupCommands {
         return shards.access(shard) != Access.NOT_OWNED;
     }
 
-    /** Returns the shards that the group owns: what its part of a search covers. Another object as soon as anything of it changes. */
+    /** Returns the shards that this group's searches cover. Every change produces a new instance. */
     @HotPath
     public AnsweredShards answered() {
         return answered;
     }
 
-    /** Returns a number that differs when the rows behind {@link #answered} have come or gone with a shard. */
+    /** Returns a version that changes whenever the rows of a shard are added or removed by an ownership change. */
     @HotPath
     public long coverVersion() {
         return coverVersion;
     }
 
-    /** Returns whether rows come or go while the version is this. */
+    /** Returns whether the version indicates an ownership change in progress. */
     @HotPath
     public static boolean isChanging(long coverVersion) {
         return (coverVersion & 1) != 0;
     }
 
-    /** Returns what a coordinator asks of a shard. Any thread. */
+    /** Returns a shard's migration state for the coordinator. Thread-safe. */
     public ShardViews views(int shard) {
         return views.get(shard);
     }
 
-    /** Gives the points that have changed in an exported shard after an index. Any thread. */
+    /** Visits the points of an exporting shard that changed after the given index. Thread-safe. */
     public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
         shards.forEachChangeAfter(shard, index, consumer);
     }
 
-    /** Returns what was remembered of clients when a shard was sealed. Any thread. */
+    /** Returns the deduplication windows captured when the shard was sealed, by client id. Thread-safe. */
     public Map<Long, byte[]> sealedClients(int shard) {
         return sealedClients.getOrDefault(shard, new TreeMap<>());
     }
@@ -173,25 +176,25 @@ public final class OwnedShards implements GroupCommands {
         };
     }
 
-    /** The index, above it the number of owners that the shard had before: so a later owner's versions are above an earlier one's. */
+    /** Combines the shard epoch with the log index, so that a later owner always assigns higher versions. */
     @Override
     @HotPath
     public long versionOf(int collectionId, long idMost, long idLeast, long index) {
         return hasMoved ? versionOf(epochs[shardOf(collectionId, idMost, idLeast)], index) : index;
     }
 
-    /** Returns the version of a point whose shard has this epoch and which the entry of this index has written. */
+    /** Returns the version of a point written at the given shard epoch and log index. */
     @HotPath
     public static long versionOf(long shardEpoch, long index) {
         return ((shardEpoch - ShardTable.FIRST_EPOCH) << INDEX_BITS) | index;
     }
 
-    /** Returns the index of the entry that wrote a point of this version, in the log of the group that owned it then. */
+    /** Extracts the log index from a version. It refers to the log of the group that owned the point at the time. */
     public static long indexOf(long version) {
         return version & ((1L << INDEX_BITS) - 1);
     }
 
-    /** Returns the epoch of a shard as this group last knew it. Thread: the apply agent's. */
+    /** Returns the last epoch that this group recorded for a shard. Apply thread only. */
     public long shardEpoch(int shard) {
         return epochs[shard];
     }
@@ -213,7 +216,7 @@ public final class OwnedShards implements GroupCommands {
         counters.wrote(shardOf(collectionId, idMost, idLeast), bytes);
     }
 
-    /** Returns what each shard was asked for. */
+    /** Returns the per-shard load counters. */
     @HotPath
     public ShardCounters counters() {
         return counters;
@@ -247,12 +250,12 @@ public final class OwnedShards implements GroupCommands {
         return false;
     }
 
-    /** Is given what compares replicas, before the first entry is applied; nothing is compared without it. */
+    /** Sets the listener that enables consistency checks. Call before the first entry is applied. */
     public void checks(ShardChecks with) {
         checks = with;
     }
 
-    /** A shard came or left: who follows the group's writes goes on in another log, or comes from one. */
+    /** Returns the shards gained or lost by the last command, for which change subscribers must switch logs. */
     @Override
     public Set<Integer> movedShards() {
         return told;
@@ -277,7 +280,7 @@ public final class OwnedShards implements GroupCommands {
             }
             case EXPORT_BEGIN -> shards.exportBegin(shard, id);
             case VERIFY -> shards.verify(shard, id, part.sealedIndex(), part.sealed());
-            // Only a source that has let go makes anybody propose it.
+            // OPEN is proposed only after the source has released the shard.
             case OPEN -> shards.open(shard, id, true);
             case PURGE -> shards.purge(shard, id);
             case CLEAN -> {
@@ -285,14 +288,14 @@ public final class OwnedShards implements GroupCommands {
                     sealedClients.remove(shard);
                 }
             }
-            default -> throw new IllegalStateException("entry " + index + " asks for an unknown part of a hand-off");
+            default -> throw new IllegalStateException("entry " + index + " has an unknown migration action: " + action);
         }
     }
 
     private GroupRows rows() {
         GroupRows bound = rows;
         if (bound == null) {
-            throw new IllegalStateException("no group was given");
+            throw new IllegalStateException("bind() has not been called");
         }
         return bound;
     }
@@ -306,7 +309,7 @@ public final class OwnedShards implements GroupCommands {
         });
         Map<Integer, RowDigest> digests = new HashMap<>();
         parts.forEach((shard, part) -> digests.put(shard, new RowDigest()));
-        digests.keySet().removeIf(shard -> shards.access(shard) != Access.OWNED); // A repetition reads no rows.
+        digests.keySet().removeIf(shard -> shards.access(shard) != Access.OWNED); // Already sealed shards were removed above, so a duplicate command scans no rows.
         shardRows.digest(rows().catalog(), digests);
         digests.forEach((shard, digest) -> {
             StagedShards.addClients(clients, digest);
@@ -321,14 +324,16 @@ public final class OwnedShards implements GroupCommands {
         Map<Integer, Long> migrationIds = new HashMap<>();
         parts.forEach((shard, part) -> migrationIds.put(shard, part.migrationId()));
         beginChange();
-        // The command says that group 0 has committed: only its committed record makes anybody propose it.
+        // OWN is proposed only after the metadata group has committed the migration.
         Set<Integer> owned = shards.own(migrationIds, true);
         told = owned;
         owned.forEach(shard -> learnEpoch(shard, parts));
         endChange();
     }
 
-    /** The destination has compared its rows twice by now; readers that began before see the rows to their end. */
+    /**
+     * Deletes migrated shards, which the destination has verified twice by now. Reads in progress still see the rows.
+     */
     private void drop(Map<Integer, HandoffPart> parts, long index) {
         BitSet dropped = new BitSet();
         beginChange();
@@ -351,18 +356,18 @@ public final class OwnedShards implements GroupCommands {
         hasMoved = true;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void beginChange() {
         coverVersion++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void endChange() {
         publishAnswered();
         coverVersion++;
     }
 
-    /** Returns the bytes of chunks that this replica has staged of a shard on its way here. Any thread. */
+    /** Returns the size of the chunks staged for an incoming shard. Thread-safe. */
     public long stagedBytes(int shard) {
         return stagedBytes.get(shard);
     }
@@ -397,7 +402,7 @@ public final class OwnedShards implements GroupCommands {
     }
 
     private void publishAll() {
-        // Most shards are alike: one object stands for all of those.
+        // Most shards have equal views, so share one instance among them.
         Map<ShardViews, ShardViews> alike = new HashMap<>();
         ShardViews last = null;
         for (int shard = 0; shard < shardCount(); shard++) {
@@ -423,7 +428,10 @@ public final class OwnedShards implements GroupCommands {
                 new OwnedShardsCodec.Saved(epochs, chunksHash, shards.encode(), staged.encode(), sealedClients));
     }
 
-    /** Until {@link #loaded} somebody may read stores of the state before with the shards of this one, or the other way round. */
+    /**
+     * Starts an ownership change that lasts until {@link #loaded}, because the stores and the shard set may not match
+     * in between.
+     */
     @Override
     public void load(byte[] state) {
         beginChange();

@@ -7,18 +7,19 @@ import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * What {@link OwnedShards} keeps, as bytes.
+ * Serializes the state of {@link OwnedShards}.
  *
  * <pre>
  * State v2, little-endian
  * offset  size  field       meaning
  *      0     4  version     2
- *      4     4  shardCount  power of two
- *      8   8*S  epochs      of each shard, as the group knows it
- *      +     8  chunksHash  of all chunks that were ever applied
- *      +   4+n  shards      length and bytes of GroupShards
- *      +   4+n  staged      length and bytes of StagedShards
- *      +     *  clients     int shards, each: int shard, int clients, each: long clientId, int length, window
+ *      4     4  shardCount  S, a power of two
+ *      8   8*S  epochs      last recorded epoch of each shard
+ *      +     8  chunksHash  running hash of all applied chunks
+ *      +   4+n  shards      length-prefixed GroupShards
+ *      +   4+n  staged      length-prefixed StagedShards
+ *      +     *  clients     int shardCount, then per shard: int shard, int clientCount,
+ *                           then per client: long clientId, int length, window
  * </pre>
  */
 final class OwnedShardsCodec {
@@ -27,7 +28,7 @@ final class OwnedShardsCodec {
 
     private OwnedShardsCodec() {}
 
-    /** The parts. */
+    /** The fields of the serialized state. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Saved(
             long[] epochs,
@@ -61,14 +62,13 @@ final class OwnedShardsCodec {
         return bytes;
     }
 
-    /** @throws IllegalArgumentException if it is of another version or number of shards */
+    /** @throws IllegalArgumentException if the format version or shard count does not match */
     static Saved decode(byte[] state, int expectedShards) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ORDER);
         int version = in.getInt();
         int shardCount = in.getInt();
         if (version != VERSION || shardCount != expectedShards) {
-            throw new IllegalArgumentException("owned shards of version " + version + " of " + shardCount
-                    + " shards cannot be loaded into version " + VERSION + " of " + expectedShards);
+            throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with " + shardCount + " shards, expected version " + VERSION + " with " + expectedShards);
         }
         long[] epochs = new long[shardCount];
         for (int shard = 0; shard < shardCount; shard++) {

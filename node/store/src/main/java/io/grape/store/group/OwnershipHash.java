@@ -4,10 +4,10 @@ import io.grape.shards.migration.group.GroupShards;
 import java.util.Set;
 
 /**
- * The part of a group's state hash that stands for its shards. It is a sum over them, so that a command costs as much as the shards that it
- * names, however many the cluster has.
+ * The contribution of shard ownership to a group's state hash. It is a sum over shards, so an update costs time
+ * proportional to the number of shards changed.
  *
- * <p>Thread: the apply agent's; any asks for the {@link #value}.
+ * <p>Only the apply thread updates it. {@link #value} is thread-safe.
  */
 final class OwnershipHash {
     private final GroupShards shards;
@@ -15,28 +15,28 @@ final class OwnershipHash {
     private long sum;
     private volatile long value;
 
-    /** @param epochs of each shard; read, and changed by their owner together with the shards */
+    /** @param epochs epoch of each shard; shared with the caller, which updates it together with the shards */
     OwnershipHash(GroupShards shards, long[] epochs) {
         this.shards = shards;
         this.epochs = epochs;
     }
 
-    /** Before a command changes these shards. */
+    /** Removes shards from the sum before a command changes them. */
     void takeOut(Set<Integer> changing) {
         changing.forEach(shard -> sum -= of(shard));
     }
 
     /**
-     * After it has.
+     * Adds changed shards back to the sum and publishes the new value.
      *
-     * @param ofChunks hash of all chunks that the group has taken
+     * @param ofChunks running hash of all applied chunks
      */
     void putIn(Set<Integer> changed, long ofChunks) {
         changed.forEach(shard -> sum += of(shard));
         value = sum + ofChunks;
     }
 
-    /** After anything may have changed. */
+    /** Recomputes the hash from all shards. */
     void renew(long ofChunks) {
         sum = 0;
         for (int shard = 0; shard < epochs.length; shard++) {

@@ -5,22 +5,22 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * The entries of a chunk, one after the other.
+ * Encodes and decodes the consecutive entries of a migration chunk.
  *
  * <pre>
  * Entry v1, little-endian
  * offset  size  field         meaning
  *      0     4  kind          0 row, 1 deleted point, 2 client
- *      4     4  collectionId  of a row or a deleted point; else 0
- *      8     8  idMost        of the point; 0 for a client
- *     16     8  idLeast       of the point; the client id
- *     24     8  version       of the row
- *     32     4  vectorBytes   0 but for a row
- *     36     4  payloadBytes  of the row; of the client's window
+ *      4     4  collectionId  0 for a client
+ *      8     8  idHigh        high bits of the point id; 0 for a client
+ *     16     8  idLow         low bits of the point id, or the client id
+ *     24     8  version       row version
+ *     32     4  vectorBytes   vector length; 0 unless the entry is a row
+ *     36     4  payloadBytes  length of the payload or deduplication window
  *     40     +  vector, then payload or window
  * </pre>
  *
- * <p>Owned by one thread.
+ * <p>Not thread-safe.
  */
 final class ChunkRows {
     static final int ROW = 0;
@@ -30,19 +30,19 @@ final class ChunkRows {
     static final int HEADER_BYTES = 40;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
-    /** It grows: most rounds but the first of a shard have a row or none. */
+    /** Grows on demand, because most rounds after the first carry at most one row. */
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
     private int length;
     private int count;
 
-    /** Hears of entries; the buffer holds vector and payload from the given offset on. */
+    /** Receives decoded entries. The vector and payload start at the given position in the buffer. */
     @FunctionalInterface
     interface Consumer {
         void entry(Entry entry, DirectBuffer buffer, int at);
     }
 
-    /** What stands before vector and payload. */
+    /** The entry header, which precedes the vector and payload. */
     record Entry(
             int kind, int collectionId, long idMost, long idLeast, long version, int vectorBytes, int payloadBytes) {}
 
@@ -80,16 +80,16 @@ final class ChunkRows {
     }
 
     /**
-     * Gives each entry.
+     * Passes each entry to the consumer.
      *
-     * @throws IllegalArgumentException if an entry does not lie within the chunk
+     * @throws IllegalArgumentException if an entry extends past the end of the chunk
      */
     static void forEach(DirectBuffer rows, int offset, int length, Consumer consumer) {
         int at = offset;
         int end = offset + length;
         while (at < end) {
             if (end - at < HEADER_BYTES) {
-                throw new IllegalArgumentException("a chunk of " + length + " bytes ends within an entry's header");
+                throw new IllegalArgumentException("chunk of " + length + " bytes ends inside an entry header");
             }
             Entry entry = new Entry(
                     rows.getInt(at, ORDER),
@@ -102,7 +102,7 @@ final class ChunkRows {
             at += HEADER_BYTES;
             long data = (long) entry.vectorBytes() + entry.payloadBytes();
             if (entry.vectorBytes() < 0 || entry.payloadBytes() < 0 || data > end - at) {
-                throw new IllegalArgumentException("an entry of " + data + " bytes does not fit into its chunk");
+                throw new IllegalArgumentException("entry of " + data + " bytes does not fit in the remaining " + (end - at) + " bytes of the chunk");
             }
             consumer.entry(entry, rows, at);
             at += (int) data;

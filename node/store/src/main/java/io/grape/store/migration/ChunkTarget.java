@@ -3,13 +3,13 @@ package io.grape.store.migration;
 import io.grape.shards.migration.group.ChunkHeader;
 import org.agrona.DirectBuffer;
 
-/** Where chunks go. */
+/** Receives the chunks of a shard migration. */
 @FunctionalInterface
 public interface ChunkTarget {
     /**
-     * Takes a chunk.
+     * Offers a chunk.
      *
-     * @return false when there is no room now; nothing was taken then
+     * @return false if back-pressured, in which case nothing was consumed
      */
     boolean offer(ChunkHeader header, DirectBuffer rows, int length);
 }

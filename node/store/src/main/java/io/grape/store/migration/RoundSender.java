@@ -17,19 +17,21 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of one round: reads the rows of a shard and sends them, chunk by chunk, a few ahead of what has arrived.
+ * Runs one attempt of a migration copy round. Reads a shard's rows and sends them in chunks, with a bounded number in
+ * flight.
  *
- * <p>The first round visits every point; each round then sends every point that has changed after its beginning, as it is now or as
- * deleted, and in the round that ends at the seal what is remembered of clients. The end mark is on the last chunk.
+ * <p>The first round scans every point. Each round then sends the current value, or a tombstone, of every point
+ * changed after the round's start index. The round that ends at the seal also sends the deduplication windows. The
+ * last chunk carries an end flag.
  *
- * <p>Thread: the one that proposes. A step looks at a bounded number of rows.
+ * <p>Confined to the proposing thread. Each step visits a bounded number of rows.
  */
 public final class RoundSender implements AutoCloseable {
     private static final int ROWS_A_STEP = 8192;
-    /** Rows that are looked at for the next one of the shard, before the step is asked whether it has done enough. */
+    /** Rows scanned for a match before the step's budget is checked again. */
     private static final int ROWS_A_LOOK = 256;
 
-    /** What a row that is read counts for, beside one that is only looked at. */
+    /** Cost of reading a row, relative to checking only its id. */
     private static final int READ_COST = 32;
 
     private static final int CHUNKS_AHEAD = 4;
@@ -51,24 +53,24 @@ public final class RoundSender implements AutoCloseable {
     private int number;
 
     /**
-     * What is to be sent.
+     * Describes a copy round.
      *
-     * @param migrationId of the hand-off
-     * @param shard       that moves
-     * @param from        index up to which the destination holds all; 0 for nothing
-     * @param to          index that was applied when the round began, or that of the seal
-     * @param attempt     higher than any before
-     * @param isSealed    whether {@code to} is the index of the seal
+     * @param migrationId id of the migration
+     * @param shard shard being migrated
+     * @param from source log index up to which the destination is complete, or 0 in the first round
+     * @param to applied index at the start of the round, or the seal index
+     * @param attempt attempt number, higher than all earlier ones
+     * @param isSealed whether {@code to} is the seal index
      */
     public record Plan(long migrationId, int shard, long from, long to, long attempt, boolean isSealed) {}
 
     private record ChangedPoint(int collectionId, long idMost, long idLeast) {}
 
     /**
-     * @param source     read
-     * @param shardRows  tells whose rows are the shard's
-     * @param plan       what is sent
-     * @param chunkBytes a chunk is sent once it holds so many
+     * @param source replica to read from
+     * @param shardRows selects the shard's rows
+     * @param plan round to send
+     * @param chunkBytes size at which a chunk is sent
      */
     public RoundSender(ShardSource source, ShardRows shardRows, Plan plan, int chunkBytes) {
         this.chunkBytes = chunkBytes;
@@ -81,12 +83,12 @@ public final class RoundSender implements AutoCloseable {
         }
     }
 
-    /** Returns what is being sent. */
+    /** Returns the plan of this round. */
     public Plan plan() {
         return plan;
     }
 
-    /** Returns whether the end mark was sent. */
+    /** Returns whether the last chunk has been sent. */
     public boolean isEnded() {
         return ended;
     }
@@ -94,9 +96,10 @@ public final class RoundSender implements AutoCloseable {
     /**
      * Sends at most one chunk.
      *
-     * @param cursor where the destination is
-     * @return work done
-     * @throws VectorsException STORE_CLOSED when a collection was dropped meanwhile: begin the round again
+     * @param cursor the destination's progress
+     * @return the work count
+     * @throws VectorsException with {@code STORE_CLOSED} if a collection was dropped; the caller must restart the
+     *     round
      */
     public int step(ChunkCursor cursor, ChunkTarget target) {
         boolean arrives = cursor.attempt() == plan.attempt();
@@ -166,7 +169,7 @@ public final class RoundSender implements AutoCloseable {
         }
     }
 
-    /** Returns what that counts for. */
+    /** Scans for the shard's next row in a collection, and returns the cost to charge to the step. */
     private int visit(Collection collection) {
         StoreReader reader = readers.get(collection.id());
         if (reader == null) {

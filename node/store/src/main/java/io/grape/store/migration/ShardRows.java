@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The rows of some shards in the stores of a group. Stores keep lists of their rows by shard; of those that are in none yet the id is hashed,
- * and the rest is read only if it is of one of the shards. Thread: the apply agent's.
+ * Finds, digests and deletes the rows of selected shards in a group's stores. Uses each store's shard-to-row index
+ * where available. For other rows it hashes the id, and reads the row only on a match. Used on the apply thread.
  */
 public final class ShardRows {
     private final int shardBits;
@@ -25,7 +25,7 @@ public final class ShardRows {
         this.shardBits = shardBits;
     }
 
-    /** Adds the rows of some shards to the digest of each. */
+    /** Adds the rows of each shard in the map to that shard's digest. */
     public void digest(Catalog catalog, Map<Integer, RowDigest> digests) {
         if (digests.isEmpty()) {
             return;
@@ -49,7 +49,7 @@ public final class ShardRows {
         }
     }
 
-    /** Deletes the rows of some shards; readers that began before go on seeing them. */
+    /** Deletes the rows of the given shards. Reads in progress still see them. */
     public void delete(Catalog catalog, BitSet shards, long index) {
         for (Collection collection : catalog.all()) {
             List<long[]> ids = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class ShardRows {
         return visit == Visit.POINT;
     }
 
-    /** Returns what takes the points of a collection that are of a shard. */
+    /** Returns a filter that accepts a collection's points in the given shard. */
     IdFilter filter(int shard, int collectionId) {
         return (most, least) -> shardOf(collectionId, most, least) == shard;
     }

@@ -4,14 +4,14 @@ import io.grape.shards.migration.group.ChangeConsumer;
 import io.grape.store.state.Catalog;
 import java.util.Map;
 
-/** A shard of a group that this node holds a replica of, as rounds of copying read it. Any thread. */
+/** Gives copy rounds read access to the local replica of the source group. Thread-safe. */
 public interface ShardSource {
     /** Returns the collections. */
     Catalog catalog();
 
-    /** Gives the points of the shard that have changed after an index. */
+    /** Visits the shard's points that changed after the given index. */
     void forEachChangeAfter(int shard, long index, ChangeConsumer consumer);
 
-    /** Returns what was remembered of clients when the shard was sealed; nothing before. */
+    /** Returns the deduplication windows captured when the shard was sealed, or an empty map if it is not sealed. */
     Map<Long, byte[]> sealedClients(int shard);
 }

@@ -19,25 +19,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of shards that come in, on the heap and in the group's saved state, where no search, look-up or count can see them. A
- * shard is small beside a group: a thousandth of it by default.
+ * Stages incoming shards on the heap, where searches, lookups and counts cannot see them. Staged rows are part of the
+ * group's saved state. This is affordable because a shard is small, by default about a thousandth of the data.
  *
- * <p>Thread: the apply agent's.
+ * <p>Confined to the apply thread unless noted otherwise.
  */
 public final class StagedShards implements Staging {
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     private final ShardRows shardRows;
     private final TreeMap<Integer, Copy> copies = new TreeMap<>();
-    /** Of shards that were published and are not compared yet, what is no row of a store. */
+    /** Partial digests of published shards that await verification. They cover the data not written to a store. */
     private final Map<Integer, RowDigest> published = new HashMap<>();
 
     private @Nullable GroupRows rows;
     private long index;
-    /** Of all copies, as they came. */
+    /** Total size of the chunks received for all staged shards. */
     private volatile long bytes;
 
-    /** One shard's copy. */
+    /** The staged rows and deduplication windows of one shard. */
     private static final class Copy {
         final long migrationId;
         final TreeMap<Key, Row> rows = new TreeMap<>();
@@ -67,12 +67,12 @@ public final class StagedShards implements Staging {
         this.shardRows = shardRows;
     }
 
-    /** Is given the group's points and clients, once. */
+    /** Binds this object to the group's points and deduplication state. Call once. */
     public void bind(GroupRows groupRows) {
         rows = groupRows;
     }
 
-    /** Is told the index of the entry that is being applied. */
+    /** Sets the index of the entry being applied. */
     public void at(long entryIndex) {
         index = entryIndex;
     }
@@ -80,7 +80,7 @@ public final class StagedShards implements Staging {
     private GroupRows rows() {
         GroupRows bound = rows;
         if (bound == null) {
-            throw new IllegalStateException("no group was given");
+            throw new IllegalStateException("bind() has not been called");
         }
         return bound;
     }
@@ -88,23 +88,23 @@ public final class StagedShards implements Staging {
     private Copy copy(int shard, long migrationId) {
         Copy copy = copies.get(shard);
         if (copy == null || copy.migrationId != migrationId) {
-            throw new IllegalStateException("shard " + shard + " has no copy of migration " + migrationId);
+            throw new IllegalStateException("shard " + shard + " has no staged copy for migration " + migrationId);
         }
         return copy;
     }
 
-    /** Returns the bytes of all copies, those included that came twice. Any thread. */
+    /** Returns the total size of the staged chunks, including rows received more than once. Thread-safe. */
     @HotPath
     public long bytes() {
         return bytes;
     }
 
-    /** Returns the most points of a dimension that so many bytes of copies can hold. */
+    /** Returns the maximum number of points of the given dimension that fit in {@code bytes} of staged data. */
     public static long mostPoints(long bytes, int dimension) {
         return bytes / (ChunkRows.HEADER_BYTES + (long) dimension * Float.BYTES);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void changeBytes(long by) {
         bytes += by;
     }
@@ -137,7 +137,7 @@ public final class StagedShards implements Staging {
                 }
                 case ChunkRows.DELETED -> copy.rows.remove(key);
                 case ChunkRows.CLIENT -> copy.clients.put(entry.idLeast(), payload);
-                default -> throw new IllegalStateException("an entry of kind " + entry.kind() + " in a chunk");
+                default -> throw new IllegalStateException("unknown chunk entry kind: " + entry.kind());
             }
         });
     }
@@ -158,7 +158,7 @@ public final class StagedShards implements Staging {
                 .add();
     }
 
-    /** Adds what is remembered of clients to a digest. */
+    /** Adds deduplication windows to a digest. */
     public static void addClients(SortedMap<Long, byte[]> clients, RowDigest into) {
         clients.forEach((clientId, window) -> into.row(0, 0, clientId, 0)
                 .bytes(NOTHING, 0, 0)
@@ -173,7 +173,8 @@ public final class StagedShards implements Staging {
         copy.rows.forEach((key, row) -> {
             Collection collection = rows().catalog().byId(key.collectionId());
             if (collection == null) {
-                // Dropped since the source was sealed: the copy was whole, and these rows go with their collection.
+                // The collection was dropped after the seal. Discard the row, but include it in the digest to match the
+                // source.
                 add(key, row, digest);
             } else if (row.vector().length == collection.dimension() * Float.BYTES) {
                 UnsafeBuffer payload = new UnsafeBuffer(row.payload());
@@ -211,7 +212,7 @@ public final class StagedShards implements Staging {
         remove(shard);
     }
 
-    /** Returns the copies as bytes; equal ones give equal bytes. */
+    /** Serializes the staged shards deterministically. */
     public byte[] encode() {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
         int[] at = {putInt(buffer, 0, copies.size())};
@@ -248,7 +249,7 @@ public final class StagedShards implements Staging {
                 new UnsafeBuffer(window));
     }
 
-    /** Takes what {@link #encode} wrote in place of what there is. */
+    /** Replaces the staged shards with the output of {@link #encode}. */
     public void decode(DirectBuffer state, int offset, int length) {
         copies.clear();
         bytes = 0;

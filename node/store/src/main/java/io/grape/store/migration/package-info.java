@@ -1,9 +1,9 @@
 /**
- * The rows of a shard on their way from one group to another: read from a store, packed into chunks, staged, and made part of
- * another store.
+ * Data transfer for shard migration. Rows are read from the source's stores, packed into chunks, staged, and
+ * published to the destination's stores.
  *
- * <p>{@link io.grape.store.migration.ShardRows} and {@link io.grape.store.migration.StagedShards} belong to the apply agent of their group, {@link
- * io.grape.store.migration.RoundSender} to the thread that proposes. Which command may be applied when is not decided here but in
+ * <p>{@link io.grape.store.migration.ShardRows} and {@link io.grape.store.migration.StagedShards} run on the apply
+ * thread, and {@link io.grape.store.migration.RoundSender} on the proposing thread. The migration protocol is in
  * {@code io.grape.shards.migration}.
  */
 @NullMarked

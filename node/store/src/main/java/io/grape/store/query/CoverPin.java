@@ -9,7 +9,8 @@ import io.grape.store.group.OwnedShards;
 import org.agrona.DirectBuffer;
 
 /**
- * The shards that an answer about a whole collection is of, if none came or went while it was made. Thread: the query agent's.
+ * Captures the shards that a collection-wide read covers, and detects ownership changes during the read. Confined to
+ * the query thread.
  */
 final class CoverPin {
     private HostedGroup group;
@@ -20,7 +21,7 @@ final class CoverPin {
         this.group = any;
     }
 
-    /** Notes what the group owns; before anything of it is read. */
+    /** Captures the group's shard ownership. Call before reading any of its state. */
     @HotPath
     void begin(HostedGroup answering) {
         group = answering;
@@ -29,10 +30,11 @@ final class CoverPin {
     }
 
     /**
-     * Says whether what was read since {@link #begin} is an answer: rows of a shard that came or went meanwhile may be in it or not.
-     * Those of a sealed shard are the newest as long as this group owns it, for nobody else takes writes until it has let go.
+     * Checks that ownership has not changed since {@link #begin}; otherwise the result may include only part of a
+     * shard. Sealed shards are still current, because no other group accepts writes to them until this group releases
+     * them.
      *
-     * @return OK or MIGRATING
+     * @return {@code OK}, or {@code MIGRATING} if the result must be discarded
      */
     @HotPath
     ErrorCode end() {
@@ -40,7 +42,7 @@ final class CoverPin {
         return isSame ? ErrorCode.OK : ErrorCode.MIGRATING;
     }
 
-    /** Counts searches that were answered. */
+    /** Adds completed searches to the group's load counters. */
     @HotPath
     void searched(int count) {
         if (group.state().commands() instanceof OwnedShards owned) {
@@ -48,15 +50,15 @@ final class CoverPin {
         }
     }
 
-    /** Returns the shards. */
+    /** Returns the shards that the read covers. */
     @HotPath
     ShardCover cover() {
         return answered.cover();
     }
 
-    /** Returns the numbers of those that nobody has been able to write to since {@link #begin}, 2 bytes each. */
+    /** Returns the 2-byte ids of the shards known to have been sealed ever since {@link #begin}. */
     @HotPath
-    @SuppressWarnings("ReferenceEquality") // the same, or one that came later
+    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     DirectBuffer sealed() {
         return answered == newest() ? answered.sealed() : AnsweredShards.NONE.sealed();
     }

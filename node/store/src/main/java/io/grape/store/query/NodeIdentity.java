@@ -1,11 +1,11 @@
 package io.grape.store.query;
 
 /**
- * Who this node says it is.
+ * The node details reported in status responses.
  *
- * @param nodeId        its number
- * @param syncPolicy    when a write counts as durable
- * @param dataDirectory where its data lies
- * @param version       of Grape
+ * @param nodeId the node's id
+ * @param syncPolicy name of the policy that determines when a write is durable
+ * @param dataDirectory path of the data directory
+ * @param version Grape version
  */
 public record NodeIdentity(int nodeId, String syncPolicy, String dataDirectory, String version) {}

@@ -14,9 +14,9 @@ import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Takes reads off a ring and answers them one after the other.
+ * Executes read requests from a ring buffer sequentially.
  *
- * <p>Thread: its own. A search allocates nothing; listing collections and status do.
+ * <p>Runs on the query thread. Searches do not allocate; status and collection listings do.
  */
 public final class QueryAgent implements Agent {
     private static final int LIMIT = 16;
@@ -31,9 +31,9 @@ public final class QueryAgent implements Agent {
     private volatile long searched;
 
     /**
-     * @param requests reads that may be answered now, each a whole frame
-     * @param context  what they read
-     * @param replies  the way back; used by this agent alone
+     * @param requests complete request frames whose consistency requirement is already met
+     * @param context state to read from
+     * @param replies sends responses; must not be shared with other agents
      */
     public QueryAgent(RingBuffer requests, QueryContext context, ResponseSender replies) {
         this.requests = requests;
@@ -48,19 +48,19 @@ public final class QueryAgent implements Agent {
         return requests.read(onRequest, LIMIT);
     }
 
-    /** Returns the type under which a read of a group is put on the ring; the ring has no types below 1. */
+    /** Returns the ring buffer message type for a group's reads. Message types must be positive. */
     @HotPath
     public static int messageTypeOf(int groupId) {
         return groupId + 1;
     }
 
-    /** Returns the searches that were taken up. Any thread. */
+    /** Returns the number of search requests started. Thread-safe. */
     public long searched() {
         return searched;
     }
 
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void onRequest(int messageTypeId, MutableDirectBuffer message, int offset, int length) {
         HostedGroup group = context.groups().get(messageTypeId - 1);
         if (group == null) {
@@ -94,11 +94,11 @@ public final class QueryAgent implements Agent {
     }
 
     private static IllegalStateException notARequest() {
-        return new IllegalStateException("The query queue holds a message that is not a request");
+        return new IllegalStateException("the query queue holds a message that is not a request");
     }
 
     private static IllegalStateException notHosted(int groupId) {
-        return new IllegalStateException("a read of group " + groupId + " was let through, which is not here");
+        return new IllegalStateException("received a read for group " + groupId + ", which is not hosted on this node");
     }
 
     @Override

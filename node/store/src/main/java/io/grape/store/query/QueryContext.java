@@ -7,17 +7,17 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 
 /**
- * What reads are answered from.
+ * The state shared by read handlers.
  *
- * @param identity       who answers
- * @param groups         collections and points, and the shard table
- * @param limits         what is accepted
- * @param maxReplyLength bytes of one reply
+ * @param identity details of this node
+ * @param groups local replicas and the shard table
+ * @param limits request limits
+ * @param maxReplyLength maximum reply size in bytes
  */
 public record QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength) {
     /**
-     * Returns what a request for a collection is told that its group does not know: to ask again soon if group 0 has it already, for
-     * then it is on its way to the group.
+     * Returns the error for a collection that a group does not have. The error is retryable if the collection is
+     * still propagating from the metadata group.
      */
     @HotPath
     ErrorCode absent(HostedGroup group, int collectionId) {

@@ -13,8 +13,8 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * What a {@code Search} or {@code SearchBatch} asks for besides vectors and k, read into parameters that are used again. What an older client
- * does not say has its usual meaning. Thread: the query agent's.
+ * Decodes the options of a {@code Search} or {@code SearchBatch} into a reusable {@link SearchParameters}. Fields
+ * that older clients omit take their defaults. Confined to the query thread.
  */
 final class SearchWishes {
     private static final int ID_BYTES = 2 * Long.BYTES;
@@ -22,18 +22,18 @@ final class SearchWishes {
 
     private final SearchParameters parameters = new SearchParameters();
 
-    /** What was read. */
+    /** Returns the most recently decoded parameters. */
     @HotPath
     SearchParameters parameters() {
         return parameters;
     }
 
     /**
-     * Reads a request.
+     * Decodes the options of a search.
      *
-     * @param request stands behind its vector
-     * @param message that holds it
-     * @return OK, INVALID_EF or INVALID_FILTER
+     * @param request decoder positioned after the vector
+     * @param message buffer that contains the request
+     * @return {@code OK}, {@code INVALID_EF} or {@code INVALID_FILTER}
      */
     @HotPath
     ErrorCode read(SearchDecoder request, DirectBuffer message) {
@@ -47,7 +47,7 @@ final class SearchWishes {
                         request.limit() + SearchDecoder.filterIdsHeaderLength());
     }
 
-    /** As the other, for the queries of a batch, which all have the same wishes. */
+    /** Decodes the options shared by all queries in a batch. */
     @HotPath
     ErrorCode read(SearchBatchDecoder request, DirectBuffer message) {
         ErrorCode code = read(request.ef(), request.exact(), request.scoreLimit());

@@ -11,12 +11,12 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stores are read with, one for each store: a collection has one in each group, and an installed snapshot brings its own. It
- * holds memory by the size of its store, so those of stores that are gone are closed when the next one is opened.
+ * Caches one reader per store, keyed by group and collection. A reader holds memory proportional to its store's size,
+ * so readers of dropped or replaced stores are closed whenever a new one is opened.
  *
- * <p>Thread: the query agent's. Allocates when a store is read for the first time.
+ * <p>Confined to the query thread. Allocates only on the first access to a store.
  *
- * @param <R> reader, searcher or scanner
+ * @param <R> the reader, searcher or scanner type
  */
 final class StoreReaders<R> {
     private final HostedGroups groups;
@@ -27,9 +27,9 @@ final class StoreReaders<R> {
     private record Opened<R>(int groupId, int collectionId, CollectionStore store, R reader) {}
 
     /**
-     * @param groups whose collections are read
-     * @param open   makes one
-     * @param close  gives up its memory
+     * @param groups groups whose collections are read
+     * @param open creates a reader
+     * @param close releases a reader
      */
     StoreReaders(HostedGroups groups, Function<CollectionStore, R> open, Consumer<R> close) {
         this.groups = groups;
@@ -37,9 +37,9 @@ final class StoreReaders<R> {
         this.close = close;
     }
 
-    /** Returns the one of a collection in a group. */
+    /** Returns the reader for a collection in a group, opening it if necessary. */
     @HotPath
-    @SuppressWarnings("ReferenceEquality") // the same store, or its successor
+    @SuppressWarnings("ReferenceEquality") // detects a replaced store
     R of(int groupId, Collection collection) {
         Opened<R> known = opened.get(key(groupId, collection.id()));
         return known != null && known.store() == collection.store() ? known.reader() : open(groupId, collection);
@@ -66,7 +66,7 @@ final class StoreReaders<R> {
         return true;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same store, or its successor
+    @SuppressWarnings("ReferenceEquality") // detects a replaced store
     private boolean isThere(Opened<R> each) {
         HostedGroup group = groups.get(each.groupId());
         Collection now = group == null ? null : group.state().catalog().byId(each.collectionId());

@@ -1,7 +1,8 @@
 /**
- * Answers reads, on a thread of its own, once the pipeline has said that the state is new enough for them.
+ * Executes reads on the query thread, after the Raft pipeline has confirmed that the replica satisfies the requested
+ * consistency level.
  *
- * <p>It reads the state machine's catalog snapshot and the stores through readers that never block the writer.
+ * <p>Handlers use an immutable catalog snapshot and store readers that never block the writer.
  */
 @NullMarked
 package io.grape.store.query;

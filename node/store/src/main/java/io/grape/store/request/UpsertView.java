@@ -8,13 +8,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads an {@code Upsert} in place: the points' ids, and where each vector and payload lies.
+ * A flyweight with random access to the ids, vectors and payloads of an {@code Upsert}.
  *
- * <p>The frame's extents must have been checked before; {@link #isConsistent()} checks what the extents cannot show.
- * Thread: that of its owner. Allocates nothing.
+ * <p>The frame's bounds must already be validated; {@link #isConsistent()} checks the remaining constraints. Not
+ * thread-safe. Does not allocate.
  */
 public final class UpsertView {
-    /** Expected version of a point that is written whatever its version is. */
+    /** Expected version for an unconditional write. */
     public static final long ANY_VERSION = UpsertDecoder.PointsDecoder.expectedVersionNullValue();
 
     /** Expected version of a point that must not exist. */
@@ -34,10 +34,10 @@ public final class UpsertView {
     private int payloadsLength;
 
     /**
-     * Reads another message.
+     * Wraps a message.
      *
-     * @param message that holds it, message header included
-     * @param offset  of the message header
+     * @param message buffer that contains the message and its header
+     * @param offset offset of the message header
      */
     @HotPath
     public UpsertView wrap(DirectBuffer message, int offset) {
@@ -57,13 +57,16 @@ public final class UpsertView {
         return this;
     }
 
-    /** Tells whether an expected version means something: any, absent, or a log index. */
+    /** Returns whether the value is {@link #ANY_VERSION}, {@link #ABSENT_VERSION} or a non-negative version. */
     @HotPath
     public static boolean isExpectedVersion(long version) {
         return version >= ABSENT_VERSION || version == ANY_VERSION;
     }
 
-    /** Tells whether the vectors and payloads are as long as the points say, no payload length is negative, and expected versions mean something. */
+    /**
+     * Returns whether the vector and payload sections match the declared lengths, and all lengths and expected
+     * versions are valid.
+     */
     @HotPath
     public boolean isConsistent() {
         if ((long) count * dimension() * Float.BYTES != vectorsLength) {
@@ -85,7 +88,7 @@ public final class UpsertView {
         return decoder;
     }
 
-    /** Returns the bytes that hold the message. */
+    /** Returns the buffer that contains the message. */
     public DirectBuffer buffer() {
         return buffer;
     }
@@ -95,32 +98,32 @@ public final class UpsertView {
         return count;
     }
 
-    /** Returns the components of each vector. */
+    /** Returns the vector dimension. */
     @HotPath
     public int dimension() {
         return decoder.dimension();
     }
 
-    /** Returns the upper half of a point's id. */
+    /** Returns the high 64 bits of a point's id. */
     @HotPath
     public long idMost(int i) {
         return buffer.getLong(element(i) + PointIdDecoder.mostEncodingOffset(), PointIdDecoder.BYTE_ORDER);
     }
 
-    /** Returns the lower half of a point's id. */
+    /** Returns the low 64 bits of a point's id. */
     @HotPath
     public long idLeast(int i) {
         return buffer.getLong(element(i) + PointIdDecoder.leastEncodingOffset(), PointIdDecoder.BYTE_ORDER);
     }
 
-    /** Returns the bytes of a point's payload. */
+    /** Returns the length of a point's payload in bytes. */
     @HotPath
     public int payloadLength(int i) {
         return buffer.getInt(
                 element(i) + UpsertDecoder.PointsDecoder.payloadLengthEncodingOffset(), UpsertDecoder.BYTE_ORDER);
     }
 
-    /** Returns the version that a point must have: {@link #ANY_VERSION}, {@link #ABSENT_VERSION} or a log index. */
+    /** Returns a point's expected version, which may be {@link #ANY_VERSION} or {@link #ABSENT_VERSION}. */
     @HotPath
     public long expectedVersion(int i) {
         return namesVersions
@@ -130,18 +133,18 @@ public final class UpsertView {
                 : ANY_VERSION;
     }
 
-    /** Returns where a point's vector begins in {@link #buffer()}. */
+    /** Returns the offset of a point's vector in {@link #buffer()}. */
     @HotPath
     public int vectorOffset(int i) {
         return vectorsOffset + i * dimension() * Float.BYTES;
     }
 
-    /** Returns the bytes of all payloads. */
+    /** Returns the total length of all payloads in bytes. */
     public int payloadsLength() {
         return payloadsLength;
     }
 
-    /** Returns where the first payload begins in {@link #buffer()}; they follow each other. */
+    /** Returns the offset of the first payload in {@link #buffer()}. Payloads are contiguous. */
     public int payloadsOffset() {
         return payloadsOffset;
     }

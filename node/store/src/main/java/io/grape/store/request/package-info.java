@@ -1,8 +1,8 @@
 /**
- * Clients' requests as flyweights, and the checks that need nothing but the request and the catalog.
+ * Flyweights for reading and validating client requests in place.
  *
- * <p>Used by the inbound agent before a request enters the pipeline and by the apply agent when it comes out. Knows no
- * session, no Raft and no Aeron.
+ * <p>The ingress thread uses them before a request is proposed, and the apply thread after it commits. This package
+ * does not depend on sessions, Raft or Aeron.
  */
 @NullMarked
 package io.grape.store.request;

@@ -3,18 +3,24 @@ package io.grape.store.state;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What goes on at a node just now: whether it is written to in bulk, and whether it is searched. Background work waits for the one, and
- * bulk writes make room for the other.
+ * Detects whether the node is handling a bulk load, searches, or both. Background work is deferred during bulk loads,
+ * and bulk loads are throttled during searches.
  *
- * <p>One thread looks, again and again; any may ask.
+ * <p>A single thread samples periodically; any thread may read the result.
  */
 public final class Activity {
-    /** Of the journal: a tenth of what one core links meanwhile, and far above the heartbeats of an idle node. */
+    /**
+     * Journal write rate that indicates a bulk load. About a tenth of one core's indexing rate, and far above idle
+     * traffic.
+     */
     private static final long BULK_BYTES_PER_SECOND = 1 << 20;
 
     private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** So many points in batches within a window, more than a core links in one, are the beginning of bulk writes, which the journal would tell a window later. */
+    /**
+     * Batched points per window that indicate a bulk load, one window before the journal rate would. This is more
+     * than one core can index in a window.
+     */
     private static final int BULK_POINTS = 64;
 
     private static final long BULK_LASTS_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -33,11 +39,11 @@ public final class Activity {
     private volatile boolean searched;
 
     /**
-     * Looks. One thread.
+     * Takes a sample. Must always be called from the same thread.
      *
-     * @param writtenBytes that the journal has taken so far
-     * @param searches     that were asked for so far
-     * @param nowNs        monotonic
+     * @param writtenBytes total bytes written to the journal
+     * @param searches total number of searches
+     * @param nowNs monotonic time
      */
     public void look(long writtenBytes, long searches, long nowNs) {
         lookedNs = nowNs;
@@ -70,7 +76,7 @@ public final class Activity {
         }
     }
 
-    /** Notes a batch that is on its way to the journal. The looking thread. */
+    /** Records an admitted batch that has not reached the journal yet. Sampling thread only. */
     void letIn(int points) {
         windowPoints += points;
         if (windowPoints >= BULK_POINTS) {
@@ -86,22 +92,22 @@ public final class Activity {
         bulkNs = lookedNs;
     }
 
-    /** Returns for how long there have been bulk writes, if there are any, nanoseconds. The looking thread. */
+    /** Returns the duration of the current bulk load; undefined if there is none. Sampling thread only. */
     long bulkForNs() {
         return lookedNs - bulkBeganNs;
     }
 
-    /** Returns when the looking thread looked last. That thread. */
+    /** Returns the time of the last sample. Sampling thread only. */
     long lookedNs() {
         return lookedNs;
     }
 
-    /** Whether the journal takes more than a megabyte a second, or did a moment ago. Any thread. */
+    /** Returns whether bulk writes were detected in the last 500 ms. Thread-safe. */
     public boolean isBulk() {
         return bulk;
     }
 
-    /** Whether there was a search within the last second. Any thread. */
+    /** Returns whether there was a search in the last second. Thread-safe. */
     public boolean isSearched() {
         return searched;
     }

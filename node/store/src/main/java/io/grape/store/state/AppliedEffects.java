@@ -6,34 +6,34 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the last entries changed something: a log also holds repetitions of writes, and writes that the state refused.
+ * Records which recent log entries changed the state, as opposed to duplicate and rejected writes.
  *
- * <p>A ring of bits, one for each of the last {@link #CAPACITY} entries, in pages that are made when their first entry comes: a
- * group that is hardly written to costs 4 KiB, and one that is costs 128. One thread applies and writes; another may read what
- * is at or below an applied index that it got through an acquire.
+ * <p>Keeps a ring of one bit for each of the last {@link #CAPACITY} entries. Pages are allocated on demand, so a
+ * group uses between 4 and 128 KiB. Only the apply thread writes. Other threads may read entries up to an applied
+ * index that they loaded with acquire semantics.
  */
 public final class AppliedEffects {
-    /** Entries that are remembered. A power of two. */
+    /** Number of entries tracked. A power of two. */
     static final int CAPACITY = 1 << 20;
 
-    /** The writer may be so far ahead of the applied index that a reader knows. */
+    /** How far the writer may advance beyond the applied index that a reader has seen. */
     private static final int MARGIN = CAPACITY / 2;
 
     private static final int PAGE_BITS = 15;
     private static final int PAGE_WORDS = (1 << PAGE_BITS) / Long.SIZE;
 
     private final long[] @Nullable [] pages = new long[CAPACITY >> PAGE_BITS][];
-    /** By entry: the shards that came or left with it. It may name others, with which nothing was done. */
+    /** The shards gained or lost at each log index. Excludes shards for which the entry had no effect. */
     private final ConcurrentSkipListMap<Long, Set<Integer>> moved = new ConcurrentSkipListMap<>();
 
     private volatile long floor;
 
-    /** Nothing is known of the entries up to this one. */
+    /** Marks all entries up to and including the given index as unavailable. */
     void reset(long index) {
         floor = index;
     }
 
-    /** Notes whether an entry changed something. Entries come in order. */
+    /** Records whether an entry changed the state. Must be called in log order. */
     @HotPath
     void note(long index, boolean changed) {
         long[] page = pages[pageOf(index)];
@@ -45,7 +45,7 @@ public final class AppliedEffects {
         page[word] = changed ? page[word] | bit : page[word] & ~bit;
     }
 
-    /** As {@link #note}, of an entry by which shards came or left, or none did. */
+    /** Records the shards gained or lost by an entry. An empty set counts as no change. */
     void noteMoved(long index, Set<Integer> shards) {
         if (!shards.isEmpty()) {
             moved.headMap(index - CAPACITY).clear();
@@ -54,7 +54,7 @@ public final class AppliedEffects {
         note(index, !shards.isEmpty());
     }
 
-    /** Returns the shards that came or left with an entry; for the same indices as {@link #changed}. */
+    /** Returns the shards gained or lost by an entry. Valid for the same indices as {@link #changed}. */
     public Set<Integer> movedShards(long index) {
         return moved.getOrDefault(index, Set.of());
     }
@@ -76,18 +76,18 @@ public final class AppliedEffects {
     }
 
     /**
-     * Returns the lowest entry that may be asked for.
+     * Returns the lowest index that may be queried.
      *
-     * @param applied last applied entry
+     * @param applied last applied index
      */
     public long firstKnown(long applied) {
         return Math.max(floor, applied - MARGIN) + 1;
     }
 
     /**
-     * Returns whether an entry changed something.
+     * Returns whether an entry changed the state.
      *
-     * @param index from {@link #firstKnown} to the last applied one
+     * @param index log index between {@link #firstKnown} and the last applied index
      */
     public boolean changed(long index) {
         long[] page = pages[pageOf(index)];

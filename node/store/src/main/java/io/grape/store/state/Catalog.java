@@ -10,10 +10,11 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collections at one moment. Immutable: a change makes a new one, and whoever holds the old one keeps reading it.
+ * An immutable snapshot of a group's collections. Each change creates a new catalog, so readers need no
+ * synchronization.
  */
 public final class Catalog {
-    /** No collections. */
+    /** The empty catalog. */
     public static final Catalog EMPTY = new Catalog(new Int2ObjectHashMap<>(), Map.of());
 
     private final Int2ObjectHashMap<Collection> byId;
@@ -28,13 +29,13 @@ public final class Catalog {
                 .toList();
     }
 
-    /** Returns a collection, or null. */
+    /** Returns the collection with the given id, or null. */
     @HotPath
     public @Nullable Collection byId(int id) {
         return byId.get(id);
     }
 
-    /** Returns a collection, or null. */
+    /** Returns the collection with the given name, or null. */
     public @Nullable Collection byName(String name) {
         return byName.get(name);
     }
@@ -49,7 +50,7 @@ public final class Catalog {
         return byId.size();
     }
 
-    /** Returns the live points of all collections. */
+    /** Returns the number of live points in all collections. */
     public long points() {
         long points = 0;
         for (Collection collection : all) {
@@ -58,7 +59,7 @@ public final class Catalog {
         return points;
     }
 
-    /** Returns a hash of all points and shapes, equal on replicas that hold the same. */
+    /** Returns a hash of the points, collection ids and dimensions. Replicas with equal contents have equal hashes. */
     long hash() {
         long hash = 0;
         for (Collection collection : all()) {
@@ -68,14 +69,14 @@ public final class Catalog {
         return hash;
     }
 
-    /** Returns the same collections, those among the shapes under the names that they have there. */
+    /** Returns a catalog in which collections are renamed to match the schemas with the same id. */
     Catalog renamed(List<CollectionShape> shapes) {
         Catalog next = this;
         List<Collection> renamed = new ArrayList<>();
         for (CollectionShape shape : shapes) {
             Collection held = next.byId(shape.id());
             if (held != null && !held.name().equals(shape.name())) {
-                // All of them are taken out first: one may have got the name that another had.
+                // Remove all renamed collections first, because one may take another's former name.
                 next = next.without(held);
                 renamed.add(held.named(shape.name()));
             }

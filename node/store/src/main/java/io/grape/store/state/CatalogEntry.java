@@ -12,11 +12,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * All collections as of a revision: what a data group is told of group 0's catalog. Immutable.
+ * One revision of the catalog, as propagated from the metadata group to the data groups. Immutable.
  *
- * @param revision         index of the entry of group 0 that changed the collections last
- * @param nextCollectionId no collection had this id or a later one
- * @param collections      by ascending id
+ * @param revision metadata log index of the last catalog change
+ * @param nextCollectionId id to assign to the next collection
+ * @param collections the schemas, by ascending id
  */
 public record CatalogEntry(long revision, int nextCollectionId, List<CollectionShape> collections) {
     /** Copies the list. */
@@ -24,7 +24,7 @@ public record CatalogEntry(long revision, int nextCollectionId, List<CollectionS
         collections = List.copyOf(collections);
     }
 
-    /** Encodes it as a {@code SetCatalog} command and returns the length in bytes. */
+    /** Encodes this revision as a {@code SetCatalog} command and returns its length in bytes. */
     public int encode(MutableDirectBuffer buffer) {
         SetCatalogEncoder encoder = new SetCatalogEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -43,7 +43,7 @@ public record CatalogEntry(long revision, int nextCollectionId, List<CollectionS
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    /** Reads a {@code SetCatalog} command. */
+    /** Decodes a {@code SetCatalog} command. */
     static CatalogEntry decode(DirectBuffer payload, int offset) {
         SetCatalogDecoder decoder =
                 new SetCatalogDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder());

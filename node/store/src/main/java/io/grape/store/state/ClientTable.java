@@ -10,26 +10,27 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The windows of all clients, and what is known of the clients that were forgotten.
+ * Holds each client's deduplication window, so that a retried write is applied at most once.
  *
- * <p>A client is forgotten when it has written nothing for the session expiry, or, as the last resort, when the table is
- * full and it is the one that wrote longest ago. Every replica forgets the same ones at the same index, because neither
- * asks a clock: time is what the leaders' {@code TimeAdvance} entries add up to, and "longest ago" is by log index.
+ * <p>A client is evicted when it has not written for the session expiry period, or when the table is full and it is
+ * the least recent writer. Eviction is deterministic: time is the sum of the {@code TimeAdvance} entries in the log,
+ * and recency is measured by log index.
  *
- * <p><b>Forgetting is not a licence to apply twice.</b> Once a window is gone, a copy of a write that it remembered looks
- * like a new one. So each write carries {@code knownIndex}, the highest log index that its client had heard of when it sent the
- * write for the first time. A copy keeps it. Let {@code i} be the index that applied the first copy: it is above
- * {@code knownIndex}, because an entry that is known of is committed and every later entry stands after it. The table keeps one number,
- * {@link #forgottenThrough()}: the highest index at which any forgotten client ever wrote. If the window that held the outcome is gone, then
- * {@code knownIndex < i <= forgottenThrough}. The other way round, a write that no window remembers and whose
- * {@code knownIndex} is at least {@code forgottenThrough} was never applied. All others are refused with
- * SESSION_EXPIRED. This also holds for sequence 1, for clients that go on with a sequence of an earlier process, and for a
- * client whose window was opened again by a newer write ({@link ClientWindow#isNew}). The price: a client that first writes
- * after a pause in which others were forgotten is refused as well, unless it has heard of a newer index since; clients hear of one with
- * every reply and every session event.
+ * <p><b>Eviction never causes a write to be applied twice.</b> Each write carries {@code knownIndex}, the highest
+ * committed index that the client had seen when it first sent the write. Retries keep that value. If the write was
+ * applied at index {@code i}, then {@code knownIndex < i}. The table tracks {@link #forgottenThrough()}, the highest
+ * index written by any evicted client, so an evicted outcome implies {@code knownIndex < i <= evictedThrough}.
+ * Conversely, a write with no stored outcome and {@code knownIndex >= evictedThrough} was never applied. Other writes
+ * with no stored outcome are rejected with {@code SESSION_EXPIRED}.
  *
- * <p>Ongaro's thesis, section 6.3, has clients registered in the log instead, which costs an entry for each client.
- * Thread: the apply agent's; {@link #size} and {@link #hash} are read by others under the state machine's version.
+ * <p>This also covers sequence 1, clients that continue the sequence of an earlier process, and windows reopened by a
+ * newer write (see {@link ClientWindow#isNew}). The cost is that a new write is rejected if its client has not seen a
+ * recent enough index. Every reply and session event carries one.
+ *
+ * <p>Ongaro's thesis, section 6.3, registers clients in the log instead, at the cost of one entry per client.
+ *
+ * <p>Confined to the apply thread, except that {@link #size} and {@link #hash} may be read under the state machine's
+ * seqlock.
  */
 final class ClientTable {
     private final Long2ObjectHashMap<ClientWindow> windows = new Long2ObjectHashMap<>();
@@ -42,17 +43,17 @@ final class ClientTable {
         this.maxClients = maxClients;
     }
 
-    /** Sets from how many clients on a new one takes the place of another. */
+    /** Sets the table size at which adding a client evicts another. */
     void maxClients(int most) {
         maxClients = most;
     }
 
     /**
-     * Returns the window of a client whose write is at hand, opened if need be; it is out of the hash until
-     * {@link #changed}.
+     * Returns a client's window, creating it if necessary. The window is excluded from the hash until
+     * {@link #changed} is called.
      *
-     * @param knownIndex of the write; a negative one is that of a client that does not say
-     * @return null if the client is not known and may have been forgotten since it sent the write first
+     * @param knownIndex the write's known index, or negative if the client sent none
+     * @return the window, or null if the client is unknown and may have been evicted since it first sent the write
      */
     @HotPath
     @Nullable
@@ -65,7 +66,7 @@ final class ClientTable {
         return window;
     }
 
-    /** Notes that a write of the client was looked at, at this index and time, and takes the window back into the hash. */
+    /** Marks a window as used at the given index and the current time, and adds it back to the hash. */
     @HotPath
     void changed(ClientWindow window, long index) {
         window.used(index, timeMs);
@@ -73,7 +74,7 @@ final class ClientTable {
     }
 
     private ClientWindow addWindow(long clientId) {
-        // Made before another client is forgotten for it: that one's writes say nothing about this one's.
+        // Create the window before evicting, because the evicted client's writes must not raise its horizon.
         ClientWindow window = new ClientWindow(clientId, forgottenThrough);
         if (windows.size() >= maxClients) {
             evictLeastRecent();
@@ -95,7 +96,10 @@ final class ClientTable {
         }
     }
 
-    /** The clients that came with a shard have one index. The order of the map must not choose among them: a checkpoint does not keep it. */
+    /**
+     * Orders by last use, then by client id. Clients merged by a migration share an index, and map order cannot break
+     * the tie because checkpoints do not preserve it.
+     */
     private static boolean isOlder(ClientWindow one, ClientWindow other) {
         return one.lastUsedIndex() == other.lastUsedIndex()
                 ? one.clientId() < other.clientId()
@@ -103,11 +107,11 @@ final class ClientTable {
     }
 
     /**
-     * Lets replicated time pass and forgets the clients that wrote nothing for long.
+     * Advances replicated time and evicts expired clients.
      *
-     * @param elapsedMs since the last call, as the leader saw it; one call never counts for more than half the expiry, so
-     *                  that one leader with a broken clock cannot make all clients forgotten at once
-     * @param expiryMs  pause after which a client is forgotten; 0 or less: none is
+     * @param elapsedMs time since the last call, measured by the leader; capped at half the expiry so that one clock
+     *     jump cannot evict all clients
+     * @param expiryMs idle time after which a client is evicted; 0 or less disables expiry
      */
     void advance(long elapsedMs, long expiryMs) {
         if (expiryMs <= 0) {
@@ -131,10 +135,10 @@ final class ClientTable {
     }
 
     /**
-     * Writes all of it: long forgottenThrough, long timeMs, int count, then by ascending id a long id and its
-     * {@link ClientWindow#encode window}. Little-endian. Equal tables have equal bytes.
+     * Serializes the table deterministically, little-endian: {@code long evictedThrough, long timeMs, int count},
+     * then each client's {@code long id} and {@link ClientWindow#encode window} by ascending id.
      *
-     * @return the position behind it
+     * @return the offset after the last byte written
      */
     int encode(MutableDirectBuffer out, int offset) {
         long[] ids = new long[windows.size()];
@@ -154,7 +158,7 @@ final class ClientTable {
         return at;
     }
 
-    /** Gives what every client may still ask for again, by ascending client id. */
+    /** Visits each client's encoded window, by ascending client id. */
     void forEach(GroupRows.ClientConsumer consumer) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(8192);
         long[] ids = new long[windows.size()];
@@ -169,8 +173,8 @@ final class ClientTable {
     }
 
     /**
-     * Takes in what another group remembers of a client. A full table has no room for a stranger: it would push out a client that writes
-     * here, and all who write here would be refused until they have heard of a newer index.
+     * Merges a client's window from another group. If the table is full, an unknown client is skipped, because
+     * evicting a local client could cause local writes to be rejected until their senders see a newer index.
      */
     void merge(long clientId, ByteBuffer encoded, long index) {
         ClientWindow theirs = ClientWindow.decode(clientId, encoded);
@@ -187,7 +191,7 @@ final class ClientTable {
         changed(ours, index);
     }
 
-    /** Takes what {@link #encode} wrote, from a little-endian buffer, in place of what there is. */
+    /** Replaces the contents with the output of {@link #encode}. The buffer must be little-endian. */
     void decode(ByteBuffer in) {
         windows.clear();
         windowsHash = 0;
@@ -202,22 +206,22 @@ final class ClientTable {
         }
     }
 
-    /** Returns the highest index at which a client wrote that is forgotten now; 0 if none was. */
+    /** Returns the highest log index written by any evicted client, or 0 if none was evicted. */
     long forgottenThrough() {
         return forgottenThrough;
     }
 
-    /** Returns the replicated time, milliseconds since the group began. */
+    /** Returns the replicated time in milliseconds since the group was created. */
     long timeMs() {
         return timeMs;
     }
 
-    /** Returns the number of clients remembered. */
+    /** Returns the number of clients in the table. */
     int size() {
         return windows.size();
     }
 
-    /** Returns a hash of all of it that does not depend on the order of clients. Kept up to date; costs nothing. */
+    /** Returns an order-independent hash of the table in constant time. */
     long hash() {
         return ClientWindow.mix(ClientWindow.mix(windowsHash + forgottenThrough) + timeMs);
     }

@@ -8,26 +8,28 @@ import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * What one client's writes came to, for the sequences it may still repeat.
+ * Stores the outcomes of the writes that one client may still retry. See Ongaro's thesis, section 6.3.
  *
- * <p>A client numbers its writes 1, 2, 3 ... and says with each one up to which sequence it has had every answer. So only
- * {@link #LENGTH} sequences above that mark can be new, in any order, and only they need to be remembered. Part of the
- * replicated state: Ongaro's thesis, section 6.3. Thread: the apply agent's.
+ * <p>A client numbers its writes from 1, and each write acknowledges the sequence up to which the client has received
+ * all responses. Only the {@link #LENGTH} sequences above that watermark can be outstanding, in any order, so only
+ * their outcomes are stored.
  *
- * <p>A sequence lies in the place that its low bits name. There are few places at first, and twice as many when two sequences
- * need the same one: of a client's writes to a thousand groups, each sees a few at a time.
+ * <p>The low bits of a sequence select its slot. The arrays start small and double on a collision, because a client
+ * that writes to many groups has few outstanding writes in each.
+ *
+ * <p>Part of the replicated state. Confined to the apply thread.
  */
 final class ClientWindow {
-    /** Sequences above the acknowledged one that a client may use. A power of two. */
+    /** Number of sequences above the watermark that a client may use. A power of two. */
     static final int LENGTH = Sequences.WINDOW;
 
     private static final int INITIAL_LENGTH = 16;
 
-    /** In a place that holds no sequence. */
+    /** Marks an empty slot. */
     private static final long NONE = 0;
 
     private final long clientId;
-    /** What had been forgotten when this window was opened, perhaps of this client. */
+    /** The table's eviction index when this window was created. Outcomes up to that index may have been lost. */
     private final long horizon;
 
     private long[] sequences = new long[INITIAL_LENGTH];
@@ -40,15 +42,15 @@ final class ClientWindow {
     private long outcomesHash;
 
     /**
-     * @param clientId whose it is
-     * @param horizon  {@link ClientTable#forgottenThrough()} at this moment
+     * @param clientId id of the client
+     * @param horizon current value of {@link ClientTable#forgottenThrough()}
      */
     ClientWindow(long clientId, long horizon) {
         this.clientId = clientId;
         this.horizon = horizon;
     }
 
-    /** Raises the mark below which nothing will be asked again. It never falls. */
+    /** Raises the watermark and discards outcomes at or below it. The watermark never decreases. */
     @HotPath
     void acknowledge(long through) {
         if (through - acknowledgedThrough > sequences.length) {
@@ -71,41 +73,41 @@ final class ClientWindow {
         }
     }
 
-    /** Notes when the client wrote. */
+    /** Records the log index and time of the client's latest write. */
     @HotPath
     void used(long index, long timeMs) {
         lastUsedIndex = index;
         lastUsedMs = timeMs;
     }
 
-    /** Tells whether the client has had its answer to this sequence and cannot be waiting for it. */
+    /** Returns whether the client has acknowledged the response to this sequence. */
     @HotPath
     boolean isAcknowledged(long sequence) {
         return sequence <= acknowledgedThrough;
     }
 
-    /** Tells whether the sequence is further above the mark than is remembered. */
+    /** Returns whether the sequence is more than {@link #LENGTH} above the watermark. */
     @HotPath
     boolean isBeyond(long sequence) {
         return sequence - acknowledgedThrough > LENGTH;
     }
 
-    /** Tells whether the sequence was applied. */
+    /** Returns whether an outcome is stored for the sequence. */
     @HotPath
     boolean holds(long sequence) {
         return sequences[at(sequence)] == sequence;
     }
 
     /**
-     * Tells whether a write that is not held can be told to be new. Not if it was sent first before the horizon: then an
-     * earlier window of this client may have held it.
+     * Returns whether a write with no stored outcome is provably new. If it was first sent before the horizon, an
+     * evicted window of this client may have held its outcome.
      */
     @HotPath
     boolean isNew(long knownIndex) {
         return Math.max(0, knownIndex) >= horizon;
     }
 
-    /** Remembers an outcome. */
+    /** Stores an outcome. */
     @HotPath
     void put(long sequence, long index, int changedPoints, short code) {
         int at = at(sequence);
@@ -147,11 +149,11 @@ final class ClientWindow {
     }
 
     /**
-     * Takes in what another group remembers of this client: sequences are numbered over all groups, and each was carried out
-     * in one. That a group did not own the shard says nothing about what another one did.
+     * Merges this client's window from another group. Sequences are unique across groups, and each write executes in
+     * one group. A {@code NOT_OWNER} outcome is therefore never imported, and a local one is overwritten.
      *
-     * @param index of this group's log at which all that the other one did can be seen here; an outcome that is repeated names it,
-     *     because an index of the other log means nothing in this one
+     * @param index local log index at which the other group's writes become visible; replaces the indices of imported
+     *     outcomes, which refer to the other log
      */
     void merge(ClientWindow other, long index) {
         acknowledge(other.acknowledgedThrough);
@@ -172,17 +174,17 @@ final class ClientWindow {
         }
     }
 
-    /** Returns the log index that applied a held sequence; for VERSION_MISMATCH the version that the point had instead. */
+    /** Returns the log index of a stored outcome or, for {@code VERSION_MISMATCH}, the point's actual version. */
     long index(long sequence) {
         return indices[at(sequence)];
     }
 
-    /** Returns the points that a held sequence changed; for VERSION_MISMATCH the place of the point in the request. */
+    /** Returns the number of points changed or, for {@code VERSION_MISMATCH}, the point's position in the request. */
     int changed(long sequence) {
         return changed[at(sequence)];
     }
 
-    /** Returns the error code of a held sequence; 0 for success. */
+    /** Returns the error code of a stored outcome, or 0 for success. */
     short code(long sequence) {
         return codes[at(sequence)];
     }
@@ -196,16 +198,17 @@ final class ClientWindow {
         return lastUsedIndex;
     }
 
-    /** Returns the replicated time at which the client last wrote, milliseconds. */
+    /** Returns the replicated time of the client's latest write. */
     long lastUsedMs() {
         return lastUsedMs;
     }
 
     /**
-     * Writes what can still be asked for: long horizon, long acknowledgedThrough, long lastUsedIndex, long lastUsedMs, int
-     * count, then by ascending sequence long sequence, long index, int changed, int code. Little-endian.
+     * Serializes the window, little-endian: {@code long horizon, long acknowledgedThrough, long lastUsedIndex, long
+     * lastUsedMs, int count}, then {@code long sequence, long index, int changed, int code} for each outcome by
+     * ascending sequence.
      *
-     * @return the position behind it
+     * @return the offset after the last byte written
      */
     int encode(MutableDirectBuffer out, int offset) {
         out.putLong(offset, horizon, ByteOrder.LITTLE_ENDIAN);
@@ -214,7 +217,7 @@ final class ClientWindow {
         out.putLong(offset + 24, lastUsedMs, ByteOrder.LITTLE_ENDIAN);
         int at = offset + 36;
         int count = 0;
-        // Counted by places, for behind the highest number there is none to compare with.
+        // Loop over distances, because a bound on the sequence would overflow near Long.MAX_VALUE.
         for (int place = 1; place <= LENGTH; place++) {
             long sequence = acknowledgedThrough + place;
             if (holds(sequence)) {
@@ -230,7 +233,7 @@ final class ClientWindow {
         return at;
     }
 
-    /** Reads what {@link #encode} wrote, from a little-endian buffer. */
+    /** Decodes the output of {@link #encode}. The buffer must be little-endian. */
     static ClientWindow decode(long clientId, ByteBuffer in) {
         ClientWindow window = new ClientWindow(clientId, in.getLong());
         window.acknowledgedThrough = in.getLong();
@@ -243,7 +246,7 @@ final class ClientWindow {
         return window;
     }
 
-    /** Returns a hash of all that decides how later writes are answered. */
+    /** Returns a hash of all state that affects the outcome of later writes. */
     @HotPath
     long hash() {
         long hash = mix(clientId + mix(horizon + mix(acknowledgedThrough)));
@@ -255,7 +258,7 @@ final class ClientWindow {
         return mix(sequences[at] + mix(indices[at] + mix(((long) changed[at] << 16) + codes[at])));
     }
 
-    /** The finaliser of SplitMix64 (Steele, Lea and Flood, 2014), on the number plus its increment. */
+    /** Applies one step of SplitMix64 (Steele, Lea and Flood, 2014). */
     @HotPath
     static long mix(long value) {
         long z = value + 0x9E37_79B9_7F4A_7C15L;

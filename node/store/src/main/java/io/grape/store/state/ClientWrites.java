@@ -8,10 +8,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries each write out once: looks it up in its client's window, and remembers and answers what became of it.
+ * Filters out duplicate writes, and records and sends the outcome of new ones.
  *
- * <p>Between {@link #begin} and the {@code finish} that follows it holds the write at hand. Thread: the apply agent's;
- * {@link #clientCount} is for any.
+ * <p>A write is current from a successful {@link #begin} until a {@code finish} method is called. Confined to the
+ * apply thread, except for {@link #clientCount}.
  */
 final class ClientWrites {
     private final ClientTable clients;
@@ -25,49 +25,49 @@ final class ClientWrites {
     private long index;
     private volatile int clientCount;
 
-    /** @param replies hears what became of each write */
+    /** @param replies receives the outcome of each write */
     ClientWrites(ClientTable clients, Replies replies) {
         this.clients = clients;
         this.replies = replies;
     }
 
-    /** Takes in what another group remembers of a client. */
+    /** Merges a client's deduplication window from another group. */
     void merge(long clientId, ByteBuffer window, long entryIndex) {
         clients.merge(clientId, window, entryIndex);
         clientCount = clients.size();
     }
 
-    /** Returns the windows. */
+    /** Returns the deduplication table. */
     ClientTable clients() {
         return clients;
     }
 
-    /** Returns which entries changed something. */
+    /** Returns the record of which entries changed the state. */
     AppliedEffects effects() {
         return effects;
     }
 
-    /** Returns the number of clients whose writes are remembered. Any thread. */
+    /** Returns the number of clients in the deduplication table. Thread-safe. */
     int clientCount() {
         return clientCount;
     }
 
-    /** Takes what {@link ClientTable#encode} wrote in place of what there is. */
+    /** Replaces the table with the output of {@link ClientTable#encode}. */
     void load(ByteBuffer state) {
         clients.decode(state);
         clientCount = clients.size();
     }
 
-    /** Lets replicated time pass. */
+    /** Advances replicated time and evicts expired clients. */
     void advance(long elapsedMs, long expiryMs) {
         clients.advance(elapsedMs, expiryMs);
         clientCount = clients.size();
     }
 
     /**
-     * Looks the write up in its client's window.
+     * Checks a write against its client's window.
      *
-     * @param entryIndex of the write
+     * @param entryIndex log index of the write
      * @return true if the write is new and must be applied; false if it is a duplicate or was rejected
      */
     @HotPath
@@ -82,7 +82,7 @@ final class ClientWrites {
             replies.refused(sessionId, correlationId, ErrorCode.SESSION_EXPIRED);
             return false;
         }
-        // A late copy of a write whose answer the client has had is dropped: nobody waits for it.
+        // A late duplicate of an acknowledged write is dropped without a reply.
         if (!window.isAcknowledged(sequence)) {
             window.acknowledge(Math.min(request.acknowledgedThrough(), sequence - 1));
             if (window.holds(sequence)) {
@@ -130,8 +130,8 @@ final class ClientWrites {
     }
 
     /**
-     * The group does not own a point, or not now. That it does not is remembered, so that a late copy of the write cannot be
-     * applied when it owns the shard again; that it must wait is not: the same write is sent again.
+     * Rejects a write because of shard ownership. {@code NOT_OWNER} is recorded, so that a late duplicate cannot be
+     * applied if the shard returns. {@code MIGRATING} is not recorded, because the client retries the same write.
      */
     @HotPath
     void finishDisowned(ErrorCode code) {
@@ -158,7 +158,7 @@ final class ClientWrites {
 
     @HotPath
     private ClientWindow currentWindow() {
-        return Objects.requireNonNull(current, "No write is being applied");
+        return Objects.requireNonNull(current, "no write is being applied");
     }
 
     @HotPath

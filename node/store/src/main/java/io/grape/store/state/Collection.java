@@ -3,16 +3,16 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.Metric;
 
 /**
- * A named set of points with one shape, and the store that holds this replica's copy of it.
+ * A collection's definition and the store that holds this replica's points.
  *
- * @param id        never used again, even after a drop
- * @param name      unique among the live ones
- * @param dimension components of each vector
- * @param metric    comparison
- * @param store     the points
+ * @param id collection id, never reused even after a drop
+ * @param name name, unique among existing collections
+ * @param dimension vector dimension
+ * @param metric distance metric
+ * @param store the local store
  */
 public record Collection(int id, String name, int dimension, Metric metric, CollectionStore store) {
-    /** Returns it under another name. */
+    /** Returns a copy with the given name. */
     Collection named(String newName) {
         return new Collection(id, newName, dimension, metric, store);
     }

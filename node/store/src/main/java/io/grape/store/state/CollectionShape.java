@@ -3,20 +3,20 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.Metric;
 
 /**
- * What a collection is called and looks like, without its store.
+ * The definition of a collection.
  *
- * @param id        never used again, even after a drop
- * @param name      unique among the live ones
- * @param dimension components of each vector
- * @param metric    comparison
+ * @param id collection id, never reused even after a drop
+ * @param name name, unique among existing collections
+ * @param dimension vector dimension
+ * @param metric distance metric
  */
 public record CollectionShape(int id, String name, int dimension, Metric metric) {
-    /** Returns the collection on a store. */
+    /** Returns a collection with this schema and the given store. */
     Collection on(CollectionStore store) {
         return new Collection(id, name, dimension, metric, store);
     }
 
-    /** Returns what a collection is called and looks like. */
+    /** Returns the schema of a collection. */
     static CollectionShape of(Collection collection) {
         return new CollectionShape(collection.id(), collection.name(), collection.dimension(), collection.metric());
     }

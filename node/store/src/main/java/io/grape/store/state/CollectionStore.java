@@ -6,24 +6,25 @@ import io.grape.vectors.RowLists;
 import org.agrona.DirectBuffer;
 
 /**
- * What the state machine, the request check and the queries need of a store of points.
+ * Stores the points of one collection in one replica. Nodes use {@link MappedStore}; the simulator has an in-memory
+ * implementation.
  *
- * <p>{@link MappedStore} is the one that nodes use; the simulator has one in memory. Threads: {@link #upsert}, {@link #delete}
- * and {@link #close} are the apply agent's, the rest is for any.
+ * <p>Only the apply thread calls {@link #upsert}, {@link #delete} and {@link #close}. Other methods are thread-safe
+ * unless noted otherwise.
  */
 public interface CollectionStore extends AutoCloseable {
     /**
-     * Says that the next upserts bring these vectors, in this order; a store may write them at once.
+     * Hints that the next upserts use these vectors in order, so that the store can write them in one batch.
      *
-     * @param vectors holds them one behind the other from {@code offset}
+     * @param vectors contiguous vectors starting at {@code offset}
      */
     @HotPath
     default void announce(int count, DirectBuffer vectors, int offset) {}
 
     /**
-     * Adds a point, or replaces the one with this id.
+     * Inserts a point, or replaces the point with the same id.
      *
-     * @param vectors holds the components, little-endian float32, from {@code offset}
+     * @param vectors buffer with the little-endian float32 vector at {@code offset}
      */
     @HotPath
     void upsert(
@@ -37,21 +38,24 @@ public interface CollectionStore extends AutoCloseable {
             int payloadLength);
 
     /**
-     * Removes a point.
+     * Deletes a point.
      *
-     * @param version of the removal
-     * @return whether there was such a point
+     * @param version version of the deletion
+     * @return whether the point existed
      */
     @HotPath
     boolean delete(long idMost, long idLeast, long version);
 
-    /** Returns OK if so many more points with so many bytes of payload in all would find room; else MEMORY_LIMIT or STORAGE_FULL. */
+    /**
+     * Returns {@code OK} if the additional points and payload bytes fit, otherwise {@code MEMORY_LIMIT} or
+     * {@code STORAGE_FULL}.
+     */
     @HotPath
     ErrorCode admission(long points, long payloadBytes);
 
     /**
-     * Returns whether so many points should wait until what arrived is searched fast again. One thread, and only of points that are
-     * written at once if they need not wait.
+     * Returns whether a write must wait for indexing to catch up. If not, its points are counted as admitted and must
+     * be written. Must always be called from the same thread.
      */
     @HotPath
     default boolean mustWait(int points) {
@@ -59,36 +63,37 @@ public interface CollectionStore extends AutoCloseable {
     }
 
     /**
-     * Goes on making lists of rows by shard, for {@link StoreReader#rewindTo}; a store need not have any. One thread, always with the same shards.
+     * Extends the optional shard-to-row index used by {@link StoreReader#rewindTo}. Must always be called from the
+     * same thread with the same shard mapping.
      *
-     * @param maxRows that are looked at
-     * @param shards  how many there are
+     * @param maxRows maximum number of rows to add
+     * @param shards number of shards
      */
     default void listRows(int maxRows, int shards, RowLists.ListOf shardOf) {}
 
-    /** Returns the live points. */
+    /** Returns the number of live points. */
     long size();
 
-    /** Returns an order-free hash of the live (id, version, vector) triples, equal on replicas that hold the same points. */
+    /** Returns an order-independent hash of the id, version and vector of all live points, for comparing replicas. */
     long stateHash();
 
-    /** Returns a new searcher, for one thread. */
+    /** Creates a searcher for use by one thread. */
     StoreSearcher newSearcher();
 
-    /** Returns a new reader, for one thread. */
+    /** Creates a reader for use by one thread. */
     StoreReader newReader();
 
-    /** Returns a new scanner by id, for one thread. A store that no query reaches need not have one. */
+    /** Creates an id-ordered scanner for use by one thread. Optional for stores that serve no queries. */
     default StoreScanner newScanner() {
-        throw new IllegalStateException("this store cannot be read by id");
+        throw new IllegalStateException("this store does not support scans in id order");
     }
 
-    /** As {@link #close}, of a store whose files are not opened again. */
+    /** Closes a store whose files will never be reopened. */
     default void discard() {
         close();
     }
 
-    /** Gives up memory and files; later searches and look-ups are refused. */
+    /** Releases memory and files. Later searches and lookups fail. */
     @Override
     void close();
 }

@@ -11,10 +11,10 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What the volume of the stores has left, as of a moment ago. The journal cannot say: it uses its segments again, and never asks for room while
- * the stores beside it take the last (docs/adr/0097).
+ * Polls the free space on the volume that holds the stores. The journal cannot detect a full disk, because it
+ * recycles segments instead of allocating new ones.
  *
- * <p>Threads: one that may wait for the file system runs the agent; any may ask.
+ * <p>Run the agent on a thread that may block on file I/O. The accessors are thread-safe.
  */
 public final class DiskRoom implements Agent, DiskSpace {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -26,10 +26,10 @@ public final class DiskRoom implements Agent, DiskSpace {
     private volatile long freeBytes = Long.MAX_VALUE;
 
     /**
-     * Takes the volume for empty until the first {@link #look}.
+     * Creates a monitor that assumes unlimited space until the first {@link #look}.
      *
-     * @param volume    asks for its free bytes
-     * @param keptBytes stay free of points and graphs: for checkpoints, deletes and the next start
+     * @param volume returns the volume's free bytes
+     * @param keptBytes space reserved for checkpoints, deletes and restart, which points and indexes may not use
      */
     public DiskRoom(LongSupplier volume, long keptBytes, NanoClock clock) {
         this.volume = volume;
@@ -37,12 +37,12 @@ public final class DiskRoom implements Agent, DiskSpace {
         this.clock = clock;
     }
 
-    /** Returns one that refuses nothing. */
+    /** Returns a monitor that always reports enough space. */
     static DiskRoom unlimited() {
         return new DiskRoom(() -> Long.MAX_VALUE, 0, () -> 0);
     }
 
-    /** Asks the volume. Before the agent runs, or on its thread. */
+    /** Reads the current free space. Call before the agent starts or on its thread. */
     public void look() {
         lookedNs = clock.nanoTime();
         freeBytes = volume.getAsLong();
@@ -56,13 +56,13 @@ public final class DiskRoom implements Agent, DiskSpace {
         return 0;
     }
 
-    /** Returns whether so many bytes more leave what is kept. */
+    /** Returns whether the additional bytes fit without using the reserve. */
     @HotPath
     public boolean fits(long bytes) {
         return freeBytes - keptBytes >= bytes;
     }
 
-    /** Returns what was free at the last look. */
+    /** Returns the free space at the last poll. */
     public long freeBytes() {
         return freeBytes;
     }
@@ -79,6 +79,6 @@ public final class DiskRoom implements Agent, DiskSpace {
 
     @Override
     public String roleName() {
-        return "disk-room";
+        return "disk-space";
     }
 }

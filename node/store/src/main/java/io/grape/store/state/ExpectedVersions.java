@@ -6,10 +6,10 @@ import io.grape.store.request.UpsertView;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Judges the conditions of a batch: whether each point has the version that the write expects. All of them are judged by
- * the state before the batch, also when it names a point twice.
+ * Checks the expected versions of a conditional write. All conditions are evaluated against the state before the
+ * batch, even if it lists a point twice.
  *
- * <p>Thread: the apply agent's. Allocates on a collection's first condition only.
+ * <p>Confined to the apply thread. Allocates only on a collection's first conditional write.
  */
 final class ExpectedVersions implements AutoCloseable {
     private record Opened(CollectionStore store, StoreReader reader) {}
@@ -18,7 +18,10 @@ final class ExpectedVersions implements AutoCloseable {
     private int point;
     private long version;
 
-    /** Tells whether every point of an upsert may be written; if not, {@link #point} and {@link #version} say why. */
+    /**
+     * Returns whether all conditions of an upsert hold. If not, {@link #point} and {@link #version} describe the
+     * mismatch.
+     */
     @HotPath
     boolean hold(Collection collection, UpsertView upsert) {
         int count = upsert.count();
@@ -32,7 +35,10 @@ final class ExpectedVersions implements AutoCloseable {
         return true;
     }
 
-    /** Tells whether every point of a delete may be removed; if not, {@link #point} and {@link #version} say why. */
+    /**
+     * Returns whether all conditions of a delete hold. If not, {@link #point} and {@link #version} describe the
+     * mismatch.
+     */
     @HotPath
     boolean hold(Collection collection, DeleteDecoder.PointsDecoder points) {
         for (int i = 0; points.hasNext(); i++) {
@@ -68,7 +74,7 @@ final class ExpectedVersions implements AutoCloseable {
         return reader;
     }
 
-    /** Lets go of a collection whose store is about to be closed. */
+    /** Releases the cached reader of a collection whose store is about to close. */
     void forget(int collectionId) {
         Opened opened = readers.remove(collectionId);
         if (opened != null) {
@@ -76,12 +82,12 @@ final class ExpectedVersions implements AutoCloseable {
         }
     }
 
-    /** Returns the place in the request of the first point that has another version. */
+    /** Returns the position in the request of the first mismatched point. */
     int point() {
         return point;
     }
 
-    /** Returns the version of that point, or {@link UpsertView#ABSENT_VERSION}. */
+    /** Returns the version of the mismatched point, or {@link UpsertView#ABSENT_VERSION}. */
     long version() {
         return version;
     }

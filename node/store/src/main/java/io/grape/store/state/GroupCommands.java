@@ -6,13 +6,14 @@ import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /**
- * What a group replicates beside points and clients: the cluster itself in group 0, the shards that it owns in a data group.
+ * Extends the state machine with group-specific state: cluster metadata in the metadata group, and shard ownership in
+ * a data group.
  *
- * <p>Part of the group's replicated state: the same entries must give the same answers on every replica. Thread: the apply
- * agent's; {@link #judge} is for any.
+ * <p>This state is replicated, so implementations must be deterministic. Methods are called on the apply thread
+ * unless noted otherwise; {@link #judge} is thread-safe.
  */
 public interface GroupCommands {
-    /** A group that owns whatever it is sent and knows no command of its own. */
+    /** An implementation that owns every point and has no commands or state. */
     GroupCommands NONE = new GroupCommands() {
         @Override
         public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
@@ -33,8 +34,7 @@ public interface GroupCommands {
         @Override
         public void load(byte[] state) {
             if (state.length != 0) {
-                throw new IllegalArgumentException("the state of a group with commands of its own, " + state.length
-                        + " bytes, cannot be loaded into one without");
+                throw new IllegalArgumentException("cannot load " + state.length + " bytes of command state into a group without commands");
             }
         }
 
@@ -47,60 +47,60 @@ public interface GroupCommands {
     /**
      * Applies a committed command.
      *
-     * @return false if the command is none of these; the state machine then refuses to go on
+     * @return false if the command is unknown, which stops the state machine
      */
     boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length);
 
-    /** Returns the shards that the last command let come or go, of all that it names: who follows the group's writes hears of them. */
+    /** Returns the shards gained or lost by the last command, for notifying change subscribers. */
     default Set<Integer> movedShards() {
         return Set.of();
     }
 
     /**
-     * Says whether the group may write a point now: asked when a write arrives and again when it is applied.
+     * Checks whether the group may write a point. Called when a write arrives and again when it is applied.
      *
-     * @return OK; NOT_OWNER, for good as far as this write is concerned; or MIGRATING, for a while
+     * @return {@code OK}; {@code NOT_OWNER}, which is final for this write; or {@code MIGRATING}, which is temporary
      */
     @HotPath
     ErrorCode judge(int collectionId, long idMost, long idLeast);
 
     /**
-     * Returns the version that the entry of this index gives to a point. Versions of a point rise strictly with its writes, also
-     * when its shard goes from one group to another, whose log may be shorter. Thread: the apply agent's.
+     * Returns the version of a point written at the given log index. A point's versions strictly increase, even if
+     * its shard migrates to a group with a shorter log.
      */
     @HotPath
     default long versionOf(int collectionId, long idMost, long idLeast, long index) {
         return index;
     }
 
-    /** Is given the points and clients of its group, once, before anything else. */
+    /** Provides access to the group's points and deduplication state. Called once, before any other method. */
     default void bind(GroupRows rows) {}
 
-    /** A point was stored or deleted by the entry of this index; asked for only while {@link #watchesChanges}. */
+    /** Called for each point that an entry upserts or deletes, while {@link #watchesChanges} is true. */
     default void changed(int collectionId, long idMost, long idLeast, long index) {}
 
-    /** A point is about to be stored or deleted, unless a condition does not hold; counted for the shard's load. */
+    /** Counts an upsert or delete towards its shard's load. Called before version conditions are checked. */
     @HotPath
     default void wrote(int collectionId, long idMost, long idLeast, int bytes) {}
 
-    /** Returns whether {@link #changed} is to be told of each point. */
+    /** Returns whether {@link #changed} must be called for each written point. */
     @HotPath
     default boolean watchesChanges() {
         return false;
     }
 
-    /** Returns the bytes of points that are in the group already and will need room in its stores soon. Any thread. */
+    /** Returns the size of the staged points that will soon need space in the stores. Thread-safe. */
     @HotPath
     default long arrivingBytes() {
         return 0;
     }
 
     /**
-     * A node joins the cluster or leaves it; only group 0 takes this.
+     * Adds a node to the cluster or removes it. Supported only by the metadata group.
      *
-     * @param endpoint host:port, or empty for a node that leaves
-     * @param isForced whether it leaves whatever it holds
-     * @return OK, or why nothing was changed
+     * @param endpoint {@code host:port}, or empty to remove the node
+     * @param isForced whether to remove the node even if it still hosts replicas
+     * @return {@code OK}, or the reason for rejection
      */
     default ErrorCode changeNode(int nodeId, String endpoint, boolean isForced) {
         return ErrorCode.NOT_OWNER;
@@ -111,15 +111,15 @@ public interface GroupCommands {
         return ErrorCode.NOT_OWNER;
     }
 
-    /** Returns all of it as bytes; equal states have equal bytes. */
+    /** Serializes the state deterministically. */
     byte[] save();
 
-    /** Takes what {@link #save} returned in place of what there is; {@link #loaded} follows. */
+    /** Replaces the state with the output of {@link #save}. Followed by a call to {@link #loaded}. */
     void load(byte[] state);
 
-    /** The stores that belong to what was loaded are in place, and those before them are closed. */
+    /** Called once the stores of the loaded state are installed and the previous stores are closed. */
     default void loaded() {}
 
-    /** Returns a hash of all of it. */
+    /** Returns a hash of the state. */
     long hash();
 }

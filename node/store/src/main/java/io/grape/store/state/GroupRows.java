@@ -3,26 +3,27 @@ package io.grape.store.state;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 
-/** A group's points and what it remembers of clients, for commands that move them. Thread: the apply agent's. */
+/** Gives migration commands access to a group's points and deduplication state. Confined to the apply thread. */
 public interface GroupRows {
     /** Returns the collections as of the last applied entry. */
     Catalog catalog();
 
-    /** Gives what every client may still ask for again, by ascending client id. */
+    /** Visits each client's encoded deduplication window, by ascending client id. */
     void forEachClient(ClientConsumer consumer);
 
     /**
-     * Takes in what another group remembers of a client whose shard comes to this one. Outcomes that are here already stay.
+     * Merges a deduplication window that arrived with a migrated shard. Local outcomes other than {@code NOT_OWNER}
+     * take precedence.
      *
-     * @param window what that group gave
-     * @param index  of the entry that is being applied
+     * @param window the window encoded by the source group
+     * @param index index of the entry being applied
      */
     void mergeClient(long clientId, ByteBuffer window, long index);
 
-    /** Hears of clients. */
+    /** Receives encoded deduplication windows. */
     @FunctionalInterface
     interface ClientConsumer {
-        /** What one client may still ask for; the bytes are valid during the call. */
+        /** Receives one client's window. The buffer is valid only during the call. */
         void client(long clientId, DirectBuffer window, int length);
     }
 }

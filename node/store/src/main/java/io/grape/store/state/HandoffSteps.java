@@ -6,13 +6,13 @@ import io.grape.codecs.sbe.MigrationCommandDecoder;
 import io.grape.store.events.StoreEvents;
 import org.agrona.DirectBuffer;
 
-/** Tells the flight recorder of hand-offs as their steps are applied. Thread: the apply agent's. */
+/** Emits a Flight Recorder event for each applied migration step. Confined to the apply thread. */
 final class HandoffSteps {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MigrationCommandDecoder migration = new MigrationCommandDecoder();
     private final HandoffCommandDecoder handoff = new HandoffCommandDecoder();
 
-    /** Records a command if it is a step; chunks of rows are too many to be told one by one. */
+    /** Records the migration steps in an entry, if any. Row chunks are too frequent to record. */
     void record(int templateId, long index, DirectBuffer payload, int offset, int length) {
         boolean isStep =
                 templateId == MigrationCommandDecoder.TEMPLATE_ID || templateId == HandoffCommandDecoder.TEMPLATE_ID;

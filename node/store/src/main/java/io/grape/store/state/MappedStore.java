@@ -16,33 +16,36 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A store in mapped files with a graph: {@link VectorCollection}, in the words of this package. */
+/** Adapts a memory-mapped, graph-indexed {@link VectorCollection} to the {@link CollectionStore} interface. */
 public final class MappedStore implements CollectionStore {
-    /** Between two pages of a scroll, at most, as far as {@link #isScrolled} knows. */
+    /** Time after its last page for which a scroll counts as active. */
     private static final long SCROLL_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** With fewer rows all of them are visited as fast as those of a shard. */
+    /** Below this row count, a full scan is as fast as using the shard-to-row index. */
     private static final int LEAST_LISTED = 4096;
 
     private final VectorCollection collection;
     private final PointStore store;
     private final NodeBudget budget;
     private final TailPacing.Gate gate;
-    /** Hears of every point that is replaced or deleted; the writer's. */
+    /** The running compaction, which is notified of overwrites and deletes. Writer thread only. */
     private @Nullable StoreRenewal copy;
 
-    /** First operation as of which the copy can be read, if there is one: scrolls as of an earlier moment hold it back. */
+    /**
+     * Oldest snapshot sequence that the compacted store can serve. Scrolls at an older snapshot delay the switch to
+     * it.
+     */
     private volatile long copyBegun = Long.MAX_VALUE;
 
     private volatile @Nullable RowLists lists;
     private volatile long scrolledNs = System.nanoTime() - SCROLL_PAUSE_NS;
 
     /**
-     * A store whose bytes count with those of the node's other stores.
+     * Creates a store that counts towards the node's budget.
      *
-     * @param collection closed with this
-     * @param budget     of all stores of the node
-     * @param pacing     how long its tail may become
+     * @param collection the underlying collection, closed with this store
+     * @param budget limit shared by all stores on the node
+     * @param pacing bounds the indexing backlog
      */
     public MappedStore(VectorCollection collection, NodeBudget budget, TailPacing pacing) {
         this.gate = pacing.newGate();
@@ -52,33 +55,27 @@ public final class MappedStore implements CollectionStore {
         budget.add(store);
     }
 
-    /**
-     * @param collection closed with this
-     */
+    /** Creates a store with no node budget or bulk load throttling. Takes ownership of the collection. */
     public MappedStore(VectorCollection collection) {
         this(collection, new NodeBudget(Long.MAX_VALUE), TailPacing.NONE);
     }
 
-    /**
-     * Without a graph: every search is exact.
-     *
-     * @param points closed with this
-     */
+    /** Creates a store without a graph index, so that every search is exact. Takes ownership of the point store. */
     public MappedStore(PointStore points) {
         this(VectorCollection.of(points, IndexConfig.none(points.shape().dimension())));
     }
 
-    /** Returns the rows that searches compare one by one, because they are not linked into the graph yet. Any thread. */
+    /** Returns the number of rows not yet in the graph, which searches scan linearly. Thread-safe. */
     public long unlinkedRows() {
         return collection.unlinkedRows();
     }
 
-    /** Returns the points behind it. */
+    /** Returns the underlying point store. */
     public PointStore points() {
         return store;
     }
 
-    /** Returns points and graph behind it. */
+    /** Returns the underlying collection, including its graph index. */
     public VectorCollection collection() {
         return collection;
     }
@@ -120,16 +117,13 @@ public final class MappedStore implements CollectionStore {
         }
     }
 
-    /** Has a copy of this store hear of each point that is replaced or deleted from now on; null for none. Writer only. */
+    /** Sets the compaction to notify of subsequent overwrites and deletes, or null for none. Writer thread only. */
     public void copiedBy(@Nullable StoreRenewal renewal) {
         copy = renewal;
         copyBegun = renewal == null ? Long.MAX_VALUE : StoreRenewal.begun(store);
     }
 
-    /**
-     * Returns whether somebody was given a page of a scroll lately as of a moment that the copy does not know, and may be about to ask for
-     * the next. Any thread.
-     */
+    /** Returns whether a scroll recently read a snapshot that the compacted store cannot serve. Thread-safe. */
     public boolean isScrolled(long nowNs) {
         return nowNs - scrolledNs < SCROLL_PAUSE_NS;
     }
@@ -190,12 +184,12 @@ public final class MappedStore implements CollectionStore {
         beginDiscard().run();
     }
 
-    /** Returns the name of its directory within that of the group. Any thread. */
+    /** Returns the name of the store's directory within the group's directory. Thread-safe. */
     public String directoryName() {
         return store.directory().getFileName().toString();
     }
 
-    /** See {@link PointStore#beginDiscard}. Writer only. */
+    /** Releases the store's share of the budget and calls {@link PointStore#beginDiscard}. Writer thread only. */
     public Runnable beginDiscard() {
         budget.remove(store);
         return store.beginDiscard();

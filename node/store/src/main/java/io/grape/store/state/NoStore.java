@@ -6,17 +6,17 @@ import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 
 /**
- * In place of a store in group 0, which knows the collections and holds no points.
+ * A placeholder for the metadata group, which tracks collections but stores no points.
  *
- * <p>No write reaches it: a request for points is refused before it becomes an entry of group 0.
+ * <p>Point requests are rejected before they enter the metadata log, so they never reach this store.
  */
 public final class NoStore implements CollectionStore {
-    /** The only one. */
+    /** The singleton instance. */
     public static final NoStore INSTANCE = new NoStore();
 
     private NoStore() {}
 
-    /** Makes no store; a {@link StoreFactory}. */
+    /** Returns the singleton. Usable as a {@link StoreFactory}. */
     public static CollectionStore create(int collectionId, int dimension, Metric metric) {
         return INSTANCE;
     }
@@ -67,7 +67,7 @@ public final class NoStore implements CollectionStore {
     }
 
     private static IllegalStateException holdsNoPoints() {
-        return new IllegalStateException("group 0 holds no points");
+        return new IllegalStateException("the metadata group stores no points");
     }
 
     @Override

@@ -6,10 +6,12 @@ import io.grape.vectors.PointStore;
 import java.util.Arrays;
 
 /**
- * The off-heap bytes that all stores of a node may take together.
+ * Limits the total off-heap size of a node's stores.
  *
- * <p>A write is let into the log only if what it and everything else on its way to its store may need still fits: what is in
- * the log must be applied. Threads: any may ask; stores come and go on apply threads, under a lock that asking does not take.
+ * <p>A committed entry must be applied, so a write is appended to the log only if it fits together with all other
+ * pending writes.
+ *
+ * <p>Thread-safe. Adding and removing stores takes a lock; reads are lock-free.
  */
 public final class NodeBudget {
     private final long limitBytes;
@@ -17,20 +19,23 @@ public final class NodeBudget {
     private volatile PointStore[] stores = {};
 
     /**
-     * @param limitBytes most bytes of files of vectors, payloads and id maps
-     * @param disk       that they lie on
+     * @param limitBytes maximum total size of the vector, payload and id map files
+     * @param disk monitors the volume that holds those files
      */
     public NodeBudget(long limitBytes, DiskRoom disk) {
         this.limitBytes = limitBytes;
         this.disk = disk;
     }
 
-    /** On a disk that is not watched. */
+    /** Creates a budget that does not check disk space. */
     public NodeBudget(long limitBytes) {
         this(limitBytes, DiskRoom.unlimited());
     }
 
-    /** Returns OK if so many bytes more fit; MEMORY_LIMIT if the budget does not have them, STORAGE_FULL if the disk does not. */
+    /**
+     * Returns {@code OK} if the additional bytes fit, {@code MEMORY_LIMIT} if they exceed the budget, or
+     * {@code STORAGE_FULL} if they exceed the available disk space.
+     */
     @HotPath
     public ErrorCode admission(long bytes) {
         if (usedBytes() > limitBytes - bytes) {
@@ -39,12 +44,12 @@ public final class NodeBudget {
         return disk.fits(bytes) ? ErrorCode.OK : ErrorCode.STORAGE_FULL;
     }
 
-    /** Returns the disk. */
+    /** Returns the disk space monitor. */
     public DiskRoom disk() {
         return disk;
     }
 
-    /** Returns the bytes that the stores take now. */
+    /** Returns the current total size of the stores. */
     @HotPath
     public long usedBytes() {
         PointStore[] open = stores;
@@ -66,7 +71,7 @@ public final class NodeBudget {
         stores = more;
     }
 
-    @SuppressWarnings("ReferenceEquality") // this very store
+    @SuppressWarnings("ReferenceEquality") // stores are compared by identity
     synchronized void remove(PointStore store) {
         stores = Arrays.stream(stores).filter(open -> open != store).toArray(PointStore[]::new);
     }

@@ -3,26 +3,27 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
- * Where the state machine says what became of a write. Called on the apply thread on every replica; only the node that
- * holds the session has anyone to tell.
+ * Receives write outcomes from the state machine. Called on every replica's apply thread, but only the node that
+ * holds the client's session sends a response.
  */
 public interface Replies {
     /**
-     * The write is committed and applied.
+     * Reports that a write was committed and applied.
      *
-     * @param changed   points stored or removed, or the id of the collection that was made
-     * @param duplicate it had been applied before; index and changed are those of then
+     * @param changed number of points upserted or deleted, or the id of the created collection
+     * @param duplicate whether the write was applied earlier, in which case {@code index} and {@code changed} are the
+     *     original values
      */
     void written(long sessionId, long correlationId, long index, int changed, boolean duplicate);
 
-    /** The write is committed but was refused by the state. */
+    /** Reports that a committed write was rejected by the state machine. */
     void refused(long sessionId, long correlationId, ErrorCode code);
 
     /**
-     * The write is committed but was refused because a point does not have the version that it expects.
+     * Reports that a committed write was rejected because a point did not have the expected version.
      *
-     * @param point          place of the first such point in the request, from 0
-     * @param currentVersion its version, or -1 if there is no such point
+     * @param point zero-based position of the first such point in the request
+     * @param currentVersion the point's version, or -1 if it does not exist
      */
     default void mismatched(long sessionId, long correlationId, int point, long currentVersion) {
         refused(sessionId, correlationId, ErrorCode.VERSION_MISMATCH);

@@ -5,11 +5,11 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.VectorCheck;
 
-/** Translates the wire's metrics into those of the vector module, which does not know the wire. */
+/** Converts between wire protocol types and the types of the vectors module, which does not depend on the protocol. */
 public final class Shapes {
     private Shapes() {}
 
-    /** Returns the vector module's metric. */
+    /** Converts a wire metric to the vectors module's metric. */
     @HotPath
     public static io.grape.vectors.model.Metric metric(Metric metric) {
         return switch (metric) {
@@ -20,7 +20,7 @@ public final class Shapes {
         };
     }
 
-    /** Returns the wire's code for what is wrong with a vector. */
+    /** Converts a vector validation result to an error code. */
     @HotPath
     public static ErrorCode refusal(VectorCheck.Verdict verdict) {
         return switch (verdict) {
@@ -31,6 +31,6 @@ public final class Shapes {
     }
 
     private static IllegalArgumentException unknownMetric() {
-        return new IllegalArgumentException("no such metric; the request check refuses it before");
+        return new IllegalArgumentException("unknown metric; request validation should have rejected it");
     }
 }

@@ -9,23 +9,23 @@ import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Catalog and clients as bytes: the part of the state that is not in stores.
+ * Serializes the replicated state that is held outside the collection stores.
  *
  * <pre>
- * State v4, little-endian; v3 had no limits
+ * State v4, little-endian; v3 lacks the limits field
  * offset  size  field             meaning
- *      0     4  nextCollectionId  no collection had this id or a later one
+ *      0     4  nextCollectionId  id to assign to the next collection
  *      4     4  version           4
- *      8     8  catalogRevision   index of the entry of group 0 that changed the collections last
- *     16     4  collections       number
+ *      8     8  catalogRevision   metadata log index of the last catalog change
+ *     16     4  collections       number of collections
  *      +     *  collection        int id, int dimension, int metric (wire code), int nameBytes, UTF-8 name
- *      +     4  commandBytes      length
- *      +     *  commands          what the group replicates beside points, see GroupCommands
+ *      +     4  commandBytes      length of the next field
+ *      +     *  commands          group-specific state, see GroupCommands
  *      +     *  clients           see ClientTable
  *      +     8  limits            int maxClients, int maxCollections
  * </pre>
  *
- * <p>Equal states have equal bytes. Thread: the apply agent's.
+ * <p>The encoding is deterministic. This class is stateless.
  */
 public final class StateCodec {
     private static final int VERSION = 4;
@@ -36,17 +36,17 @@ public final class StateCodec {
 
     private StateCodec() {}
 
-    /** Returns the id that the next collection would have had. */
+    /** Reads the id to assign to the next collection. */
     public static int nextCollectionId(byte[] state) {
         return ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN).getInt(0);
     }
 
-    /** Returns the index of the entry of group 0 that changed the collections last. */
+    /** Reads the metadata log index of the last catalog change. */
     public static long catalogRevision(byte[] state) {
         return ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN).getLong(REVISION_OFFSET);
     }
 
-    /** Returns what the group replicates beside points, see {@link GroupCommands#save}. */
+    /** Reads the group-specific state written by {@link GroupCommands#save}. */
     public static byte[] commands(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state);
         decodeCollections(in);
@@ -91,12 +91,12 @@ public final class StateCodec {
         return at + Integer.BYTES;
     }
 
-    /** Returns the collections; {@link #decodeCommands} reads what follows in {@code state}. */
+    /** Decodes the schemas and leaves the buffer positioned for {@link #decodeCommands}. */
     static List<CollectionShape> decodeCollections(ByteBuffer state) {
         state.order(ByteOrder.LITTLE_ENDIAN).position(VERSION_OFFSET);
         int version = state.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_LIMITS) {
-            throw new IllegalArgumentException("state of version " + version + ", this one reads " + VERSION);
+            throw new IllegalArgumentException("unsupported state format version " + version + ", expected " + VERSION);
         }
         state.getLong();
         int count = state.getInt();
@@ -112,14 +112,14 @@ public final class StateCodec {
         return found;
     }
 
-    /** Returns what follows the collections; the bytes behind it are the clients'. */
+    /** Reads the group-specific state and leaves the buffer positioned at the deduplication table. */
     static byte[] decodeCommands(ByteBuffer state) {
         byte[] commands = new byte[state.getInt()];
         state.get(commands);
         return commands;
     }
 
-    /** Returns what follows the clients. */
+    /** Decodes the limits that follow the deduplication table. */
     static StateLimits decodeLimits(ByteBuffer state) {
         return state.getInt(VERSION_OFFSET) == VERSION_WITHOUT_LIMITS
                 ? StateLimits.FIRST

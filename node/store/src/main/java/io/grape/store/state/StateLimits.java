@@ -8,17 +8,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The limits that decide what becomes of a committed entry. They are part of the replicated state, and only the log changes them: a replica
- * that asked its own configuration would decide otherwise than its peers, or than it did before its last start (docs/adr/0106). Any thread.
+ * Limits that affect the outcome of committed entries. They are replicated and change only through the log. Using
+ * local configuration instead would let replicas diverge, or replay the log differently after a restart. Immutable.
  *
- * @param maxClients     clients whose writes are remembered
- * @param maxCollections collections that may live at once
+ * @param maxClients maximum number of clients in the deduplication table
+ * @param maxCollections maximum number of collections
  */
 public record StateLimits(int maxClients, int maxCollections) {
-    /** What the logs of nodes begin with. Frozen, whatever becomes of the defaults of the configuration. */
+    /** The limits at the start of every log. These values must never change, even if the configuration defaults do. */
     public static final StateLimits FIRST = new StateLimits(4096, 64);
 
-    /** Encodes them as a {@code SetLimits} command and returns the length in bytes. */
+    /** Encodes the limits as a {@code SetLimits} command and returns its length in bytes. */
     public int encode(MutableDirectBuffer buffer) {
         SetLimitsEncoder command = new SetLimitsEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -27,7 +27,7 @@ public record StateLimits(int maxClients, int maxCollections) {
         return MessageHeaderEncoder.ENCODED_LENGTH + command.encodedLength();
     }
 
-    /** Reads a {@code SetLimits} command. */
+    /** Decodes a {@code SetLimits} command. */
     static StateLimits decode(DirectBuffer payload, int offset) {
         SetLimitsDecoder command =
                 new SetLimitsDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder());

@@ -19,10 +19,10 @@ import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 
 /**
- * Applies committed commands: exactly once for each (client, sequence), each batch as a whole.
+ * Applies a group's committed commands. Each batch is atomic and is applied once per client and sequence number.
+ * Rejections are also recorded, so that a retry gets the same response.
  *
- * <p>A command that the state refuses is still remembered, so that its repetition gets the same answer. Thread: the apply
- * agent's; {@link #catalog()} and {@link #sample} may be used by any.
+ * <p>Only the apply thread modifies the state. {@link #catalog()} and {@link #sample} are thread-safe.
  */
 public final class StateMachine implements EntryApplier, AutoCloseable {
     private final ClientWrites writes;
@@ -38,11 +38,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile StateLimits limits;
-    /** Odd while an entry is being applied; every index is applied once and in order, so half of it is the index. */
+    /** Seqlock version: odd while an entry is being applied, otherwise twice the applied index. */
     private volatile long version;
 
     private volatile int nextCollectionId = 1;
-    /** Index of the entry of group 0 that changed the collections last, as far as this group knows. */
+    /** Metadata log index of the last catalog change applied by this group. */
     private volatile long catalogRevision;
 
     private long index;
@@ -50,16 +50,16 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private StoreDisposal disposal = StoreDisposal.AT_ONCE;
 
     /**
-     * @param stores         makes the stores of new collections
-     * @param replies        hears what became of each write
-     * @param maxClients     clients whose sequences are remembered until the log says otherwise; the same for all replicas
-     * @param maxCollections collections that may live at once, likewise
+     * @param stores creates the stores of new collections
+     * @param replies receives the outcome of each write
+     * @param maxClients initial capacity of the deduplication table; must be equal on all replicas
+     * @param maxCollections initial limit on the number of collections; must be equal on all replicas
      */
     public StateMachine(StoreFactory stores, Replies replies, int maxClients, int maxCollections) {
         this(stores, replies, maxClients, maxCollections, GroupCommands.NONE);
     }
 
-    /** As given, for a group that replicates more than points. */
+    /** Creates a state machine with group-specific commands. */
     public StateMachine(
             StoreFactory stores, Replies replies, int maxClients, int maxCollections, GroupCommands commands) {
         this.commands = commands;
@@ -69,65 +69,65 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         commands.bind(new StateRows(this::catalog, writes));
     }
 
-    /** Leaves to somebody else the stores that are dropped or replaced. Before the apply agent runs. */
+    /** Sets how dropped and replaced stores are closed. Call before the apply thread starts. */
     public void disposeBy(StoreDisposal other) {
         disposal = other;
     }
 
-    /** Returns the collections as of the last applied entry. Any thread. */
+    /** Returns the collections as of the last applied entry. Thread-safe. */
     public Catalog catalog() {
         return catalog;
     }
 
-    /** Returns the limits as of the last applied entry. Any thread. */
+    /** Returns the limits as of the last applied entry. Thread-safe. */
     public StateLimits limits() {
         return limits;
     }
 
-    /** Returns which entries changed something. Any thread, for what is applied. */
+    /** Returns the record of which entries changed the state. Any thread may query it for applied entries. */
     public AppliedEffects effects() {
         return writes.effects();
     }
 
-    /** Returns what the group replicates beside points. Its methods say which thread may use them. */
+    /** Returns the group-specific state. Its methods document their own thread safety. */
     public GroupCommands commands() {
         return commands;
     }
 
-    /** Returns the index of the entry of group 0 that changed the collections last, as far as this group knows. Any thread. */
+    /** Returns the metadata log index of the last catalog change applied by this group. Thread-safe. */
     public long catalogRevision() {
         return catalogRevision;
     }
 
     /**
-     * Returns the collections as a data group is told of them. Any thread; in group 0, changes that are being applied are
-     * either in it as a whole or not at all, and a revision never comes with fewer changes than it stands for.
+     * Returns the catalog for propagation to data groups. Thread-safe: in the metadata group, a concurrent change is
+     * included entirely or not at all, and the contents are never older than the revision.
      */
     public CatalogEntry catalogEntry() {
-        // Written in the opposite order.
+        // Read the fields in the reverse of the order in which they are written.
         long revision = catalogRevision;
         List<CollectionShape> shapes =
                 catalog.all().stream().map(CollectionShape::of).toList();
         return new CatalogEntry(revision, nextCollectionId, shapes);
     }
 
-    /** Returns the number of clients whose writes are remembered. Any thread. */
+    /** Returns the number of clients in the deduplication table. Thread-safe. */
     public int clientCount() {
         return writes.clientCount();
     }
 
-    /** Returns all of the state that is not in stores, as bytes. Thread: the apply agent's. */
+    /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
         return StateCodec.encode(nextCollectionId, catalogRevision, catalog, commands.save(), writes.clients(), limits);
     }
 
     /**
-     * Takes the state of an index in place of what there is, and discards the stores that it replaces. Thread: the apply
-     * agent's, or before it runs.
+     * Replaces the state with a checkpoint or snapshot, and discards the previous stores. Call on the apply thread or
+     * before it starts.
      *
-     * @param appliedIndex last entry that is part of the state
-     * @param state        what {@link #save} returned
-     * @param opened       the stores of that state by collection id
+     * @param appliedIndex last log index included in the state
+     * @param state output of {@link #save}
+     * @param opened returns the open store for each collection id in the state
      */
     public void load(long appliedIndex, byte[] state, IntFunction<CollectionStore> opened) {
         ByteBuffer bytes = ByteBuffer.wrap(state);
@@ -153,7 +153,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     @Override
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void apply(long entryIndex, short entryType, DirectBuffer payload, int offset, int length) {
         version++;
         index = entryIndex;
@@ -164,7 +164,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
                 applyInternalCommand(payload, offset, length);
             } else if (writes.begin(index, request)) {
                 handlers.get(request.operation()).apply(request, index, this, writes);
-                assert writes.isFinished() : "The handler of " + request.operation() + " recorded no outcome";
+                assert writes.isFinished() : "the handler of " + request.operation() + " recorded no outcome";
             }
         }
         version++;
@@ -188,9 +188,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             steps.record(templateId, index, payload, offset, length);
             return;
         }
-        // Skipping it would let this replica's state differ from that of a replica that knows the command.
-        throw new IllegalStateException("entry " + index + " holds command " + templateId
-                + ", which this version does not know: run the version that wrote it, or a newer one");
+        // Skipping the command would make this replica diverge from replicas that support it.
+        throw new IllegalStateException("entry " + index + " contains unknown command " + templateId + "; run the Grape version that wrote it, or a newer one");
     }
 
     /** Returns the checker for conditional writes. Apply thread only. */
@@ -219,7 +218,10 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         catalogRevision = index;
     }
 
-    /** Has a store that holds the same points take the place of a collection's, which is discarded. Thread: the apply agent's, between entries. */
+    /**
+     * Replaces a collection's store with one that holds the same points, and discards the old store. Call on the
+     * apply thread between entries.
+     */
     public void renew(Collection collection, CollectionStore store) {
         discard(collection, catalog.with(CollectionShape.of(collection).on(store)));
     }
@@ -231,7 +233,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         disposal.discard(collection.store());
     }
 
-    /** A data group learns of the collections: those that it does not have are made, those that are gone are removed. */
+    /** Creates, renames and drops a data group's collections to match a newer catalog revision. */
     private void onSetCatalog(CatalogEntry told) {
         if (told.revision() <= catalogRevision) {
             return;
@@ -254,28 +256,28 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         catalogRevision = told.revision();
     }
 
-    /** Lower limits take nothing away that is there. */
+    /** Lowering a limit does not remove existing clients or collections. */
     private void limit(StateLimits next) {
         writes.clients().maxClients(next.maxClients());
         limits = next;
     }
 
-    /** Time passes for all replicas alike, and clients that wrote nothing for long are forgotten. */
+    /** Advances replicated time and evicts expired clients. */
     private void onTimeAdvance(DirectBuffer payload, int offset) {
         advance.wrapAndApplyHeader(payload, offset, header);
         writes.advance(advance.elapsedMs(), advance.expiryMs());
         timeAdvances++;
     }
 
-    /** Returns how many of the entries that this object has applied only let time pass. Thread: the apply agent's. */
+    /** Returns the number of {@code TimeAdvance} entries that this instance has applied. Apply thread only. */
     public long timeAdvances() {
         return timeAdvances;
     }
 
     /**
-     * Reads the applied index and the hash of the state at that index as one pair.
+     * Atomically reads the applied index and the state hash at that index.
      *
-     * @return false when entries were being applied all the while; try again
+     * @return false if every attempt overlapped with an apply; the caller should retry
      */
     public boolean sample(StateSample sample) {
         for (int attempt = 0; attempt < 1_000; attempt++) {

@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
 /**
- * What commands of a group may do with its points and clients.
+ * Implements {@link GroupRows} for a state machine.
  *
- * @param newest the collections as of the last applied entry
- * @param writes of all clients
+ * @param newest supplies the catalog as of the last applied entry
+ * @param writes the group's deduplication state
  */
 record StateRows(Supplier<Catalog> newest, ClientWrites writes) implements GroupRows {
     @Override

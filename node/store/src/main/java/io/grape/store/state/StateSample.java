@@ -1,6 +1,6 @@
 package io.grape.store.state;
 
-/** An applied index with the hash and the size of the state at that index. Reusable; owned by one thread. */
+/** An applied index with the state hash and point count at that index. Reusable and not thread-safe. */
 public final class StateSample {
     private long appliedIndex;
     private long hash;
@@ -22,7 +22,7 @@ public final class StateSample {
         return hash;
     }
 
-    /** Returns the live points of all collections. */
+    /** Returns the number of live points in all collections. */
     public long points() {
         return points;
     }

@@ -1,13 +1,13 @@
 package io.grape.store.state;
 
-/** What becomes of the stores that leave a catalog. Thread: the apply agent's. */
+/** Closes stores that are removed from the catalog. Called on the apply thread. */
 public interface StoreDisposal {
-    /** Closes each on the spot. */
+    /** Closes each store synchronously. */
     StoreDisposal AT_ONCE = CollectionStore::discard;
 
-    /** Hears of a store that is still in the catalog, and is discarded next. */
+    /** Called just before a store is removed from the catalog. */
     default void announce(CollectionStore store) {}
 
-    /** Takes a store that has left the catalog. It refuses all use when this returns, and may be closed later. */
+    /** Takes ownership of a removed store. The store rejects all use once this returns, but may be closed later. */
     void discard(CollectionStore store);
 }

@@ -2,9 +2,9 @@ package io.grape.store.state;
 
 import io.grape.codecs.sbe.Metric;
 
-/** Makes the store of a new collection. Thread: the apply agent's; must not take long. */
+/** Creates the store of a new collection. Called on the apply thread, so it must be fast. */
 @FunctionalInterface
 public interface StoreFactory {
-    /** Makes an empty store. */
+    /** Creates an empty store. */
     CollectionStore create(int collectionId, int dimension, Metric metric);
 }

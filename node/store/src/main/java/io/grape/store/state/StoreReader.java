@@ -5,42 +5,47 @@ import io.grape.vectors.PointReader;
 import java.util.BitSet;
 import org.agrona.DirectBuffer;
 
-/** A reusable look-up of single points. Owned by one thread; what was found holds until the next look-up. */
+/**
+ * A reusable cursor for point lookups and scans. The current point is valid until the cursor moves. Not thread-safe.
+ */
 public interface StoreReader extends AutoCloseable {
     /**
-     * Looks a point up.
+     * Looks up a point by id.
      *
-     * @return whether there is one; the other methods speak of it then
+     * @return whether the point exists, in which case it becomes the current point
      */
     @HotPath
     boolean get(long idMost, long idLeast);
 
-    /** Begins a visit of all points. */
+    /** Starts a scan of all points. */
     void rewind();
 
-    /** Begins a visit of all points as they are now, each exactly once; a store that cannot do that visits as {@link #rewind}. */
+    /**
+     * Starts a scan that visits each point of the current read snapshot exactly once. Stores without snapshots fall
+     * back to {@link #rewind}.
+     */
     default void rewindToNow() {
         rewind();
     }
 
     /**
-     * Begins a visit of the points of some shards, and of others where the store has no lists of its rows, or not of all: the filter of
-     * {@link #next(int, PointReader.IdFilter)} has to know them.
+     * Starts a scan of the given shards. If the shard-to-row index is missing or incomplete, the scan includes other
+     * shards too, so filter it with {@link #next(int, PointReader.IdFilter)}.
      *
-     * @param shards not to be changed during the visit
+     * @param shards shards to scan; must not be modified during the scan
      */
     default void rewindTo(BitSet shards) {
         rewind();
     }
 
     /**
-     * Goes on to the next live point; one that lives throughout the visit is met at least once.
+     * Advances to the next live point. A point that exists throughout the scan is visited at least once.
      *
-     * @param maxRows rows that are looked at before it pauses
+     * @param maxRows maximum number of rows to examine before returning {@code PAUSE}
      */
     PointReader.Visit next(int maxRows);
 
-    /** As {@link #next(int)}, but passes over points whose ids the filter does not take; a store may do so without reading them. */
+    /** Like {@link #next(int)}, but skips points that the filter rejects, possibly without reading them. */
     default PointReader.Visit next(int maxRows, PointReader.IdFilter filter) {
         for (int left = maxRows; left > 0; left--) {
             PointReader.Visit visit = next(1);
@@ -52,19 +57,19 @@ public interface StoreReader extends AutoCloseable {
         return PointReader.Visit.PAUSE;
     }
 
-    /** Returns the upper half of the id of the point that {@link #next} has come to. */
+    /** Returns the high 64 bits of the id of the point found by {@link #next}. */
     long idMost();
 
-    /** Returns the lower half of it. */
+    /** Returns the low 64 bits of the id of the point found by {@link #next}. */
     long idLeast();
 
     /** Returns the point's version. */
     long version();
 
-    /** Returns the vector as it was put, little-endian float32 from offset 0. */
+    /** Returns the original vector as little-endian float32 values at offset 0. */
     DirectBuffer vector();
 
-    /** Returns the payload, from offset 0; {@link #payloadLength} bytes of it are meant. */
+    /** Returns a buffer whose first {@link #payloadLength} bytes are the payload. */
     DirectBuffer payload();
 
     /** Returns the length of the payload, 0 for none. */

@@ -2,51 +2,51 @@ package io.grape.store.state;
 
 import org.agrona.DirectBuffer;
 
-/** Reads a store's points by ascending unsigned id, page by page, as of one moment. Owned by one thread. */
+/** Pages through a read snapshot of a store in ascending unsigned id order. Not thread-safe. */
 public interface StoreScanner extends AutoCloseable {
-    /** What {@link #scan} says when the store has not reached the moment yet. */
+    /** Returned by {@link #scan} if the store has not reached the requested snapshot yet. */
     int NOT_REACHED = -1;
 
-    /** What {@link #scan} says when the store does not hold any more what it was at the moment. */
+    /** Returned by {@link #scan} if the requested snapshot is no longer available. */
     int OVER = -2;
 
     /**
-     * Finds a page. {@link #finish} must follow in any case.
+     * Reads a page. Must always be followed by {@link #finish}.
      *
-     * @param fromStart  from the lowest id on
-     * @param afterMost  else: upper half of the id that all found ones are above
-     * @param afterLeast lower half of it
-     * @param limit      most points
-     * @param moment     -1 for the newest, or what {@link #moment} said for the page before
-     * @return how many were found, {@link #NOT_REACHED} or {@link #OVER}
+     * @param fromStart whether to start at the lowest id, ignoring the lower bound
+     * @param afterMost high 64 bits of the exclusive lower bound
+     * @param afterLeast low 64 bits of the exclusive lower bound
+     * @param limit maximum number of points
+     * @param moment the previous page's {@link #moment}, or -1 for the latest snapshot
+     * @return the number of points, {@link #NOT_REACHED} or {@link #OVER}
      */
     int scan(boolean fromStart, long afterMost, long afterLeast, int limit, long moment);
 
-    /** Returns the moment of the page. */
+    /** Returns the snapshot sequence at which the page was read. */
     long moment();
 
-    /** Returns whether points follow the page. */
+    /** Returns whether more points follow this page. */
     boolean hasMore();
 
-    /** Returns the upper half of the id of a point, from 0. */
+    /** Returns the high 64 bits of the id of point {@code i}. */
     long idMost(int i);
 
-    /** Returns the lower half of the id of a point, from 0. */
+    /** Returns the low 64 bits of the id of point {@code i}. */
     long idLeast(int i);
 
-    /** Returns the version of a point, from 0. */
+    /** Returns the version of point {@code i}. */
     long version(int i);
 
-    /** Returns the vector of a point, from 0: little-endian float32; holds until the next call. */
+    /** Returns the vector of point {@code i} as little-endian float32 values, valid until the next call. */
     DirectBuffer vector(int i);
 
-    /** Returns the length of the payload of a point, from 0. */
+    /** Returns the payload length of point {@code i}. */
     int payloadLength(int i);
 
-    /** Returns the payload of a point, from 0; holds until the next call. */
+    /** Returns the payload of point {@code i}, valid until the next call. */
     DirectBuffer payload(int i);
 
-    /** Ends what {@link #scan} began. */
+    /** Releases the page read by {@link #scan}. */
     void finish();
 
     @Override

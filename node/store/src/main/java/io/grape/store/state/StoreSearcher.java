@@ -4,40 +4,41 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.query.SearchParameters;
 import org.agrona.DirectBuffer;
 
-/** A reusable search over one store. Owned by one thread; results hold until the next search. */
+/** A reusable searcher for one store. Results are valid until the next search. Not thread-safe. */
 public interface StoreSearcher extends AutoCloseable {
     /**
-     * Finds the k nearest live points, nearest first, or nearly those where the parameters and the store's size allow it.
+     * Finds the {@code k} nearest live points, nearest first. The result may be approximate, depending on the
+     * parameters and the store's size.
      *
-     * @param vector holds the components, little-endian float32, from {@code offset}
-     * @param how    which points may be found, and how hard to look
-     * @return the number found
+     * @param vector buffer with the little-endian float32 query at {@code offset}
+     * @param how filters and accuracy settings
+     * @return the number of results
      */
     @HotPath
     int search(DirectBuffer vector, int offset, int k, SearchParameters how);
 
-    /** Returns whether the last search was certain to have found the nearest. */
+    /** Returns whether the last search was exact. */
     boolean exact();
 
-    /** Returns the candidates that the last search kept in the graph, 0 if it did not use one. */
+    /** Returns the candidate list size of the last search, or 0 if it did not use the graph. */
     int beam();
 
     /** Returns the number of results of the last search. */
     int count();
 
-    /** Returns the most significant half of the id of result {@code i}. */
+    /** Returns the high 64 bits of the id of result {@code i}. */
     long idMost(int i);
 
-    /** Returns the least significant half of the id of result {@code i}. */
+    /** Returns the low 64 bits of the id of result {@code i}. */
     long idLeast(int i);
 
     /** Returns the version of result {@code i}. */
     long version(int i);
 
-    /** Returns the score of result {@code i}; its meaning is the metric's. */
+    /** Returns the score of result {@code i} under the collection's metric. */
     float score(int i);
 
-    /** Returns the rows that the last search looked at. */
+    /** Returns the number of rows that the last search examined. */
     long scanned();
 
     @Override

@@ -6,31 +6,40 @@ import io.grape.vectors.collection.VectorCollection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long the tails of collections may become that wait to be linked, by what goes on at the node.
+ * Bounds the backlog of unindexed rows according to the node's workload.
  *
- * <p>While the node is written to in bulk, linking waits until a tail is as long as it may be then: ingestion has the cores. While it is
- * searched too, that is what a search scans in a fraction of a millisecond; and where a tail is twice as long, bulk writes are let in at half
- * the rate at which rows are linked, so that it becomes shorter without a stop. Until then they are let in one after the other, and slowly in their first seconds: what a client
- * has on its way, some thousand points, would take all cores for a quarter of a second.
+ * <p>During a bulk load, indexing is deferred until the backlog reaches a limit, which leaves the CPU to ingestion.
+ * If searches are also running:
  *
- * <p>{@link #mayLink} is for the threads that link; a {@link Gate} is for the one thread that lets writes in.
+ * <ul>
+ *   <li>The limit drops to a size that a search can scan in a fraction of a millisecond.
+ *   <li>Above twice that limit, writes are admitted at half the indexing rate, so the backlog shrinks without stalling
+ *       them.
+ *   <li>Otherwise, batches are admitted one at a time with a slow start, so that a client's initial burst cannot occupy
+ *       every core.
+ * </ul>
+ *
+ * <p>Indexing threads call {@link #mayLink}. Each {@link Gate} is confined to the thread that admits writes.
  */
 public final class TailPacing implements LinkingPace {
-    /** Links at once, and lets everything in that the collection itself has room for. */
+    /** Never defers indexing, and throttles writes only at the collection's own backlog limit. */
     public static final TailPacing NONE = new TailPacing(new Activity(), 0, Long.MAX_VALUE / 2);
 
     private static final int LINKED_PER_WRITTEN = 2;
 
-    /** Points of a batch that may have to wait for the one before. */
+    /** Minimum size of a write that may have to wait for the previous batch. */
     private static final int LEAST_BATCH = 16;
 
-    /** So few points may always come, one in so long: a core links eight in the meantime. */
+    /**
+     * Writes with at least this much time per point are admitted despite a backlog. One core indexes about eight
+     * times as fast.
+     */
     private static final long TRICKLE_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** After which a batch is not waited for: it may have come to nothing. */
+    /** Maximum wait for the previous batch to be stored, since it may have been rejected. */
     private static final long LONGEST_TURN_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** What a point of a batch is given at the beginning of bulk writes; half as much after each second of them. */
+    /** Time per point at the start of a bulk load. It halves every second. */
     private static final long FIRST_POINT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long HALVING_NS = TimeUnit.SECONDS.toNanos(1);
@@ -40,9 +49,10 @@ public final class TailPacing implements LinkingPace {
     private final long searchedBytes;
 
     /**
-     * @param activity      of the node
-     * @param deferredBytes of vectors whose linking may wait while there are bulk writes and no searches; 0 for none
-     * @param searchedBytes the same while there are searches
+     * @param activity the node's workload monitor
+     * @param deferredBytes size of vectors that may stay unindexed during a bulk load without searches; 0 disables
+     *     deferral
+     * @param searchedBytes the same limit when there are searches
      */
     public TailPacing(Activity activity, long deferredBytes, long searchedBytes) {
         this.activity = activity;
@@ -59,12 +69,12 @@ public final class TailPacing implements LinkingPace {
         return tailBytes >= (activity.isSearched() ? Math.min(deferred, searchedBytes) : deferred);
     }
 
-    /** Returns what lets the writes of one collection in. */
+    /** Creates the admission gate for one collection. */
     Gate newGate() {
         return new Gate();
     }
 
-    /** Lets writes of one collection in. One thread, which looks at the activity too. */
+    /** Admits writes to one collection. Confined to the thread that samples the workload. */
     final class Gate {
         private long openAtLinked;
         private long openAtRows;
@@ -74,7 +84,7 @@ public final class TailPacing implements LinkingPace {
 
         private Gate() {}
 
-        /** Returns whether so many points should wait until more is linked. */
+        /** Returns whether a write of this many points must wait. If not, it is counted as admitted. */
         @HotPath
         boolean mustWait(VectorCollection collection, int points) {
             if (collection.isTailFull()) {
@@ -91,7 +101,7 @@ public final class TailPacing implements LinkingPace {
                 if (!activity.isBulk()) {
                     return false;
                 }
-                // Bulk writes begin with this batch, and the next one waits for it.
+                // This batch starts a bulk load. Admit it and make the next batch wait.
             } else if (isLong
                     ? linked < openAtLinked && !isTrickle(points)
                     : isBatch && (isStoring(collection) || isTooSoon())) {
@@ -108,22 +118,22 @@ public final class TailPacing implements LinkingPace {
         }
 
         /**
-         * Whether writes come so slowly that they are not what makes the tail long. That may be the rows of shards that are handed over, and
-         * a busy machine may link slowly.
+         * Returns whether writes are too infrequent to be the cause of the backlog, which may instead come from
+         * migrated shards or a busy machine.
          */
         @HotPath
         private boolean isTrickle(int points) {
             return activity.lookedNs() - letInNs >= points * TRICKLE_NS;
         }
 
-        /** Whether the batch that was let in last has not had its time. */
+        /** Returns whether the slow-start delay of the last batch has yet to elapse. */
         @HotPath
         private boolean isTooSoon() {
             long halvings = Math.min(activity.bulkForNs() / HALVING_NS, Long.SIZE - 1);
             return activity.lookedNs() - openedNs < (openedPoints * FIRST_POINT_NS) >> halvings;
         }
 
-        /** Whether the batch that was let in last is not among the rows yet. */
+        /** Returns whether the last admitted batch has neither been stored nor timed out. */
         @HotPath
         private boolean isStoring(VectorCollection collection) {
             return collection.points().rowCount() < openAtRows && activity.lookedNs() - openedNs < LONGEST_TURN_NS;

@@ -1,8 +1,9 @@
 /**
- * The replicated state machine: collections, their points, and what each client has already had applied.
+ * The replicated state machine: collections, their points and write deduplication.
  *
- * <p>The apply agent is the only writer; queries read the catalog's snapshot and the stores on their own threads. It is
- * deterministic: no clock, no randomness, no hash order that shows. It knows no Raft and no Aeron.
+ * <p>The apply thread is the only writer. Queries read catalog snapshots and stores from other threads. Applying an
+ * entry is deterministic and does not depend on clocks, randomness or hash iteration order. Consensus and transport
+ * are handled elsewhere.
  */
 @NullMarked
 package io.grape.store.state;

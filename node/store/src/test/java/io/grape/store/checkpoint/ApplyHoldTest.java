@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Two snapshots, the second of which is ready before the apply thread has had a turn since the install of the first. */
+/** Covers a second snapshot that becomes ready before the apply thread has resumed from the first. */
 class ApplyHoldTest {
     private final List<String> closed = new ArrayList<>();
     private final ApplyHold hold = new ApplyHold();

@@ -6,14 +6,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On a clock of its own, beside a journal that takes so many megabytes a second and a disk that takes a thousand. */
+/** Uses a simulated clock, a constant journal write rate and a disk that writes 1,000 MB/s. */
 class CheckpointPaceTest {
     private static final int PIECE_BYTES = 1 << 19;
     private static final long BYTES = 256L << 20;
 
     private long nowNs = 5_000_000_000L;
 
-    /** Returns the nanoseconds that one checkpoint takes. */
+    /** Simulates one checkpoint and returns its duration. */
     private long force(int journalMbPerS) {
         long beganNs = nowNs;
         CheckpointPace pace = new CheckpointPace(() -> nowNs * journalMbPerS / 1_000, ns -> nowNs += ns);
@@ -29,7 +29,7 @@ class CheckpointPaceTest {
     void theJournalTakesHalfAsMuchAsACheckpointForcesMeanwhile(int journalMbPerS) {
         double written = force(journalMbPerS) * journalMbPerS / 1e3;
 
-        // No less either: it hurries no more than it must.
+        // The lower bound checks that the checkpoint runs no faster than necessary.
         assertThat(written / BYTES).isBetween(0.48, 0.52);
     }
 

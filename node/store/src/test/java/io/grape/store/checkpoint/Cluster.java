@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Replicas on one thread and one clock, with a network that can be cut. Each loop of {@link #run} is a millisecond. */
+/**
+ * Runs replicas on the test thread with a simulated clock and a lossy network. Each {@link #turn} advances one
+ * millisecond.
+ */
 final class Cluster implements AutoCloseable {
     private static final long STEP_NS = 1_000_000;
     private static final long PATIENCE_NS = 30_000_000_000L;
@@ -44,7 +47,7 @@ final class Cluster implements AutoCloseable {
     private int spoil;
     private long furthestChunk = -1;
 
-    /** An upsert; the second component of its vector is the mark. */
+    /** An upsert, identified by an increasing stamp in the second element of its vector. */
     private record Written(int collectionId, long id, long mark) {}
 
     private final List<Written> written = new ArrayList<>();
@@ -58,7 +61,7 @@ final class Cluster implements AutoCloseable {
         this.segmentRows = segmentRows;
     }
 
-    /** A checkpoint whenever so many entries were applied, and so many kept. */
+    /** Returns a policy that checkpoints every {@code entries} entries and retains {@code trailing} entries. */
     static CheckpointPolicy every(long entries, long trailing) {
         return new CheckpointPolicy(
                 entries, 1L << 40, 1L << 60, 0, new CheckpointPolicy.Trailing(trailing, Long.MAX_VALUE));
@@ -72,7 +75,7 @@ final class Cluster implements AutoCloseable {
         files = other;
     }
 
-    /** What replicas that start from now on may send of snapshots, all together. */
+    /** Sets the snapshot limiter shared by replicas started after this call. */
     void sending(SendLimits other) {
         sending = other;
     }
@@ -81,19 +84,19 @@ final class Cluster implements AutoCloseable {
         return sending;
     }
 
-    /** Is done on the test's thread before each turn, when nothing of the cluster runs but what is in the background. */
+    /** Sets a hook that runs on the test thread before each step, when only background threads are active. */
     void beforeTurn(Runnable other) {
         beforeTurn = other;
     }
 
-    /** Every so-many-th message gets lost. */
+    /** Drops one in every {@code count} messages. */
     void dropEvery(int count) {
         dropEvery = count;
     }
 
     /**
-     * The next so many chunks of blocks arrive with a wrong last byte. Only chunks that the leader sends for the first time: it
-     * repeats the manifest's while the receiver prepares its files, and what is ignored there would use the count up.
+     * Corrupts the last byte of the next {@code count} block chunks. Retransmissions are excluded, because the
+     * receiver may ignore them.
      */
     void spoilBlocks(int count) {
         spoil = count;
@@ -107,15 +110,14 @@ final class Cluster implements AutoCloseable {
         return start(directory(nodeId), nodeId, steps);
     }
 
-    /** Starts a node on what lies elsewhere, in place of the one that runs. */
+    /** Kills a node and restarts it on another data directory. */
     Replica startIn(Path home, int nodeId) {
         kill(nodeId);
         return start(home, nodeId, CheckpointStep.Listener.NONE);
     }
 
     private Replica start(Path home, int nodeId, CheckpointStep.Listener steps) {
-        // What was sent to a node that was down is lost. A probe of the leader's last turn before a compaction
-        // would bring it all the entries that a test has just seen go.
+        // Drop messages sent while the node was down. They could deliver entries that the test expects to be compacted.
         network.removeIf(message -> message.to() == nodeId);
         Replica replica =
                 new Replica(nodeId, new Replica.Parts(home, members, this, policy, segmentRows), files, steps);
@@ -143,7 +145,7 @@ final class Cluster implements AutoCloseable {
 
     Replica at(int nodeId) {
         Replica replica = running.get(nodeId);
-        assertThat(replica).as("node %d runs", nodeId).isNotNull();
+        assertThat(replica).as("node %d is running", nodeId).isNotNull();
         return replica;
     }
 
@@ -186,11 +188,11 @@ final class Cluster implements AutoCloseable {
         return true;
     }
 
-    /** Turns everything until the condition holds. */
+    /** Steps the cluster until the condition holds, or fails after a timeout. */
     void run(String what, BooleanSupplier until) throws Exception {
         long deadline = System.nanoTime() + PATIENCE_NS;
         while (!until.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("waited for: %s; %s", what, this).isLessThan(deadline);
+            assertThat(System.nanoTime()).as("timed out waiting for %s; %s", what, this).isLessThan(deadline);
             turn();
         }
     }
@@ -239,7 +241,7 @@ final class Cluster implements AutoCloseable {
         awaitApplied(leader);
     }
 
-    /** Writes points with these ids, an entry each, and waits until the leader has applied them. */
+    /** Upserts a range of ids, one per entry, and waits until the leader has applied them. */
     void write(int collectionId, long from, long to) throws Exception {
         Replica leader = leader();
         for (long id = from; id < to; id++) {
@@ -256,10 +258,10 @@ final class Cluster implements AutoCloseable {
 
     private void awaitApplied(Replica leader) throws Exception {
         turn();
-        run("all applied", () -> leader.applied() == leader.log().lastIndex());
+        run("the leader to apply all entries", () -> leader.applied() == leader.log().lastIndex());
     }
 
-    /** The mark of the newest write to a collection that a replica holds. */
+    /** Returns the stamp of the latest write that a replica holds in a collection. */
     long newestMark(Replica replica, int collectionId) {
         long newest = -1;
         for (Written write : written) {
@@ -268,7 +270,7 @@ final class Cluster implements AutoCloseable {
         return newest;
     }
 
-    /** Compares a replica, point by point, with the writes up to a mark: none is lost, none is older, none is too many. */
+    /** Asserts that a replica contains exactly the result of the writes up to a stamp. */
     void assertHoldsAllThrough(Replica replica, int collectionId, long mark) {
         Map<Long, Long> expected = new TreeMap<>();
         for (Written write : written) {
@@ -297,7 +299,7 @@ final class Cluster implements AutoCloseable {
     void awaitSameState() throws Exception {
         Replica leader = leader();
         run(
-                "the same state everywhere",
+                "all replicas to converge",
                 () -> running.values().stream()
                         .allMatch(replica -> replica.applied() == leader.log().lastIndex()
                                 && replica.applied() == leader.applied()));

@@ -22,14 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Backup and restore, which are one copy: a death, a power cut, no room and damage end with a whole copy or a refused one. */
+/**
+ * Checks that a backup or restore is either complete or rejected after a crash, power loss, full disk or corruption.
+ */
 class CopyCrashScenario {
     @TempDir
     Path directory;
 
     private Path data;
 
-    /** A data directory with two groups, of which the second has what the first has. */
+    /** Creates a data directory with two groups that have identical contents. */
     @BeforeEach
     void makeData() throws Exception {
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
@@ -68,14 +70,14 @@ class CopyCrashScenario {
         };
     }
 
-    @ParameterizedTest(name = "aCopyThatDiesAt{0}IsNoneOrWhole")
+    @ParameterizedTest(name = "crash at {0}")
     @EnumSource(
             names = {
-                "COPY_BEGUN",
+                "COPY_STARTED",
                 "COPIED_BLOCK",
                 "COPIED_STORE",
                 "MANIFEST_WRITTEN",
-                "MANIFEST_FORCED",
+                "MANIFEST_SYNCED",
                 "MANIFEST_RENAMED",
                 "MANIFEST_DURABLE",
                 "COPIED"
@@ -150,7 +152,7 @@ class CopyCrashScenario {
                 long at = flip == 0 ? 0 : random.nextLong(length);
                 flip(file, at);
                 try {
-                    // Bytes behind the last row or payload are no part of the backup.
+                    // Bytes after the last row or payload are not part of the backup.
                     assertThat(CheckpointCopy.verify(backup)).isEqualTo(whole);
                     assertThat(file.getFileName().toString()).as("byte %d", at).matches("(segment|payload)-.*");
                 } catch (GrapeException ex) {

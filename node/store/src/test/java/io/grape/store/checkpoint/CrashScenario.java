@@ -21,14 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Death at every step, damage of every file, and a disk without room: afterwards every applied write is there, or a start
- * is refused with the file, the offset, what was expected and what was found.
+ * Injects a crash at every step and corrupts files. Either all applied writes survive, or startup fails with an error
+ * that locates the corruption.
  */
 class CrashScenario {
     @TempDir
     Path directory;
 
-    /** Dies when a step is reached for the n-th time. */
+    /** Returns a listener that crashes at the given occurrence of a step. */
     private static CheckpointStep.Listener dieAt(CheckpointStep step, int time) {
         AtomicInteger seen = new AtomicInteger();
         return reached -> {
@@ -38,7 +38,7 @@ class CrashScenario {
         };
     }
 
-    @ParameterizedTest(name = "nothingIsLostByADeathAt{0}OfACheckpoint")
+    @ParameterizedTest(name = "crash at {0}")
     @MethodSource("io.grape.store.checkpoint.StepTrials#ofACheckpoint")
     void nothingIsLostByADeathWhileACheckpointIsTaken(CheckpointStep step) throws Exception {
         for (int time = 1; time <= 2; time++) {
@@ -56,12 +56,12 @@ class CrashScenario {
                 cluster.kill(1);
                 Replica after = cluster.start(1);
                 assertThat(after.applied()).isLessThanOrEqualTo(applied);
-                StepTrials.assertHoldsAll(cluster, after, applied, mark, step + ", time " + time);
+                StepTrials.assertHoldsAll(cluster, after, applied, mark, step + ", occurrence " + time);
             }
         }
     }
 
-    @ParameterizedTest(name = "nothingIsLostByADeathAt{0}OfAnInstall")
+    @ParameterizedTest(name = "crash at {0}")
     @MethodSource("io.grape.store.checkpoint.StepTrials#ofAnInstall")
     void nothingIsLostByADeathWhileASnapshotIsInstalled(CheckpointStep step) throws Exception {
         try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 20), 4096)) {
@@ -86,7 +86,7 @@ class CrashScenario {
             Files.write(manifest, damaged);
             try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
                 assertThatThrownBy(() -> cluster.start(1))
-                        .as("bit of byte %d", at)
+                        .as("bit flip in byte %d", at)
                         .isInstanceOfSatisfying(FaultException.class, fault -> {
                             assertThat(fault.code()).isIn(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED);
                             assertThat(fault).hasMessageContaining(".checkpoint");
@@ -151,7 +151,7 @@ class CrashScenario {
         }
     }
 
-    /** A stopped node with 200 points whose only state is a checkpoint; returns the manifest. */
+    /** Creates a stopped node with 200 points and a compacted log, and returns the path of its manifest. */
     private Path cleanNode() throws Exception {
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
             cluster.start(1);
@@ -159,7 +159,7 @@ class CrashScenario {
             cluster.write(1, 0, 200);
             Replica replica = cluster.at(1);
             cluster.run("compacted", () -> replica.log().firstIndex() > 60);
-            // The mark in the journal, too.
+            // Let the snapshot marker reach the journal.
             cluster.turn();
             cluster.turn();
             cluster.stop(1);

@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is noted of a damaged checkpoint is over with that checkpoint. */
+/** Checks that a corruption marker applies only to the checkpoint for which it was written. */
 class DamageNoteTest {
     @TempDir
     Path directory;
 
-    /** The platform's files, until the process dies before it removes a note. */
+    /** Returns a file system that crashes just before deleting a corruption marker. */
     private static CheckpointFiles filesThatDieBeforeANoteGoes() {
         CheckpointFiles platform = new PlatformCheckpointFiles();
         return (CheckpointFiles) Proxy.newProxyInstance(
@@ -42,7 +42,7 @@ class DamageNoteTest {
                         new PlatformCheckpointFiles(),
                         CheckpointStep.Listener.NONE)
                 .noteDamage(new FaultException(
-                        FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, "a block is damaged", null));
+                        FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, "a block is corrupt", null));
     }
 
     @Test
@@ -61,13 +61,13 @@ class DamageNoteTest {
             assertThatThrownBy(() -> cluster.start(member)).isInstanceOf(Died.class);
             cluster.files(new PlatformCheckpointFiles());
             Replica replaying = cluster.start(member);
-            assertThat(replaying.applied()).as("the damaged one is given up").isZero();
+            assertThat(replaying.applied()).as("the corrupt checkpoint is discarded").isZero();
             cluster.awaitSameState();
             assertThat(replaying.applied()).isEqualTo(index);
 
             cluster.stop(member);
             assertThat(cluster.start(member).applied())
-                    .as("the next one counts")
+                    .as("the new checkpoint is loaded")
                     .isEqualTo(index);
         }
     }

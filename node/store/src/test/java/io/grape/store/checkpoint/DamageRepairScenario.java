@@ -26,12 +26,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damage of a checkpoint or of a store's file: a member of a cluster repairs itself from its peers, a node alone refuses. */
+/**
+ * Corrupts manifests and store files. A cluster member repairs itself from its peers; a single node replays its log
+ * or fails to start.
+ */
 class DamageRepairScenario {
     @TempDir
     Path directory;
 
-    /** What is damaged, and how. */
+    /** The kinds of corruption to inject. */
     private enum Damage {
         MANIFEST_BIT {
             @Override
@@ -52,7 +55,7 @@ class DamageRepairScenario {
             void inflict(Path node) throws IOException {
                 Path manifest = newest(node.resolve("checkpoints"), ".checkpoint");
                 Files.delete(manifest);
-                // No page of a process begins at address 0: a read there ends as one of a bad block does, with EIO.
+                // Address 0 is never mapped, so reading it fails with EIO like a bad disk block.
                 Files.createSymbolicLink(manifest, Path.of("/proc/self/mem"));
             }
         },
@@ -121,7 +124,7 @@ class DamageRepairScenario {
         }
     }
 
-    /** Three members with a compacted log; returns one that does not lead. */
+    /** Starts three members, waits for log compaction and returns a follower's id. */
     private static int compactedFollower(Cluster cluster) throws Exception {
         cluster.startAll();
         cluster.createCollection("a");
@@ -152,7 +155,7 @@ class DamageRepairScenario {
             cluster.awaitSameState();
             assertThat(again.log().isUnderRepair()).isFalse();
 
-            // It counts again: with the third one gone, it is half of the majority.
+            // With the third node down, commits require the repaired replica.
             int third = 6 - damaged - cluster.leader().nodeId();
             cluster.kill(third);
             cluster.write(1, 20, 40);
@@ -202,7 +205,7 @@ class DamageRepairScenario {
             int leader = cluster.leader().nodeId();
             int behind = 6 - damaged - leader;
             cluster.kill(behind);
-            // Held by the leader and the one that will forget it.
+            // Only the leader and the node about to be corrupted hold these entries.
             cluster.write(1, 0, 30);
             cluster.awaitSameState();
             cluster.kill(leader);
@@ -221,18 +224,18 @@ class DamageRepairScenario {
         }
     }
 
-    @ParameterizedTest(name = "(looked for: {0})")
+    @ParameterizedTest(name = "(background verification: {0})")
     @ValueSource(booleans = {true, false})
     void damageOfABlockStopsTheNodeAndTheNextStartTakesOnlyWhatIsDamagedFromThePeers(boolean lookedFor)
             throws Exception {
         try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 50), 16_384)) {
             int damaged = compactedFollower(cluster);
             cluster.kill(damaged);
-            // An id, which the id map is made from: a node that died left none that it vouches for.
+            // Corrupt a row id and force the id map to be rebuilt from it, as after a crash.
             flip(newest(cluster.directory(damaged).resolve("collections"), "segment-0"), 64 + 16 + 8);
             deleteIdMapVouchers(cluster.directory(damaged));
             Replica stops = cluster.start(damaged);
-            assertThat(stops.applied()).as("nobody has looked yet").isPositive();
+            assertThat(stops.applied()).as("the corruption is not detected yet").isPositive();
             assertFailure(cluster, "segment-0", () -> {
                 if (lookedFor) {
                     stops.checkpoints().verifyInBackground();
@@ -255,7 +258,7 @@ class DamageRepairScenario {
         try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 50), 4096)) {
             int damaged = compactedFollower(cluster);
             cluster.kill(damaged);
-            // A payload, which nobody looks at by himself.
+            // Corrupt a payload, which normal operation does not read.
             flip(newest(cluster.directory(damaged).resolve("collections"), "payload-0"), 64 + 2);
             Replica stops = cluster.start(damaged);
             cluster.write(1, 0, 10);
@@ -278,8 +281,8 @@ class DamageRepairScenario {
             Replica leader = cluster.leader();
             long before = leader.log().lastIndex();
             cluster.write(1, 1200, 2000);
-            // Of all there is: another one after the damage would take the block, whose tail is new, for what was
-            // written.
+            // Checkpoint everything first. A later checkpoint would recompute the modified block's checksum and mask
+            // the corruption.
             leader.checkpoints().request();
             cluster.run(
                     "a checkpoint and a compaction",
@@ -295,25 +298,25 @@ class DamageRepairScenario {
         }
     }
 
-    /** Whatever thread finds it, the node stops with the place. */
+    /** Asserts that the node stops with an error that locates the corruption, whichever thread detects it. */
     private static void assertFailure(Cluster cluster, String file, ThrowingCallable first) {
         assertThatThrownBy(() -> {
                     first.call();
-                    cluster.run("the damage found", () -> false);
+                    cluster.run("corruption to be detected", () -> false);
                 })
                 .isInstanceOfSatisfying(
                         FaultException.class, fault -> assertThat(fault.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
                 .hasMessageContainingAll(file, "offset", "expected", "found");
     }
 
-    /** A stopped node alone, whose log begins behind its first entry. */
+    /** Creates a stopped single node with a compacted log. */
     private void nodeAlone() throws Exception {
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
             Replica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);
             cluster.run("compacted", () -> replica.log().firstIndex() > 60);
-            // The mark in the journal, too.
+            // Let the snapshot marker reach the journal.
             cluster.turn();
             cluster.turn();
             cluster.stop(1);
@@ -350,7 +353,7 @@ class DamageRepairScenario {
             cluster.kill(1);
             assertThatThrownBy(() -> cluster.start(1))
                     .hasMessageContainingAll(
-                            "payload-0", "offset 0", "expected CRC32C", "noted in", "restore a backup");
+                            "payload-0", "offset 0", "expected CRC32C", "recorded in", "restore a backup");
         }
     }
 
@@ -391,7 +394,7 @@ class DamageRepairScenario {
                 try {
                     cluster.write(1, 2000 + 10 * round, 2010 + 10 * round);
                     cluster.awaitSameState();
-                    // The next checkpoint looks at everything that the last one named.
+                    // Taking a checkpoint first verifies the recovered one.
                     again.checkpoints().request();
                     cluster.run(
                             "a checkpoint", () -> again.checkpoints().counters().taken() > 0);

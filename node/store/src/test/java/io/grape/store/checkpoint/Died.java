@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-/** What a step's listener throws to end a process there. */
+/** Thrown to simulate a process crash at a checkpoint step. */
 final class Died extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,15 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The platform's files, until the process dies before the n-th operation that changes or forces one. */
+/** A file system that simulates a crash after a given number of modifying or syncing operations. */
 final class DyingFiles implements CheckpointFiles {
     private final CheckpointFiles platform = new PlatformCheckpointFiles();
     private final Thread test = Thread.currentThread();
     private int left;
 
-    /**
-     * @param operations that are done; deaths are of the test's thread only
-     */
+    /** @param operations number of operations that succeed; only those on the test thread count */
     DyingFiles(int operations) {
         left = operations;
     }

@@ -17,16 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk whose power can go: it knows of every file of checkpoints and stores which bytes were forced, and of every directory
- * which names. What was not forced survives a power cut page by page and name by name, as chance has it; stores into mapped
- * files too, forced or not.
+ * Simulates power loss by tracking which file contents and directory entries were synced. Each unsynced page or entry
+ * survives at random, including pages written through a memory mapping.
  *
- * <p>Id maps are derived and nobody relies on their being forced: all of a store's survive, or none.
+ * <p>Id maps are derived data that need no syncing, so a store's id map files survive or are lost together.
  */
 final class ForgetfulDisk implements CheckpointFiles {
     private static final int PAGE_BYTES = 4096;
 
-    /** A file or directory, whatever it is called. */
+    /** A file or directory, independent of its name. */
     private static final class Node {
         private byte @Nullable [] forced;
         private Map<String, Node> names = new LinkedHashMap<>();
@@ -41,7 +40,7 @@ final class ForgetfulDisk implements CheckpointFiles {
         this.root = root;
     }
 
-    /** Stores that were forced. */
+    /** Returns the number of store syncs. */
     synchronized int storesForced() {
         return forces;
     }
@@ -129,7 +128,7 @@ final class ForgetfulDisk implements CheckpointFiles {
         live.keySet().removeIf(known -> known.startsWith(path));
     }
 
-    /** Takes all that a directory holds for durable. */
+    /** Treats everything under a path as already synced. */
     synchronized void adopt(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             for (Path child : children(path)) {
@@ -150,7 +149,7 @@ final class ForgetfulDisk implements CheckpointFiles {
         }
     }
 
-    /** Leaves in {@code target} what the disk would hold after the power went now, of these directories below the root. */
+    /** Writes to {@code target} what would survive of the given subdirectories if power were lost now. */
     synchronized void powerCut(Random random, Path target, String... directories) throws IOException {
         for (String name : directories) {
             survive(node(root.resolve(name)), root.resolve(name), target.resolve(name), random);
@@ -176,7 +175,7 @@ final class ForgetfulDisk implements CheckpointFiles {
             Node node = node(child.getValue());
             Node durable = names.get(child.getKey());
             if (durable != node && random.nextBoolean()) {
-                // The newer name is there; what had been renamed to it has its old one no more.
+                // The new entry survives, so a renamed file loses its old name.
                 names.values().removeIf(other -> other == node);
                 names.put(child.getKey(), node);
             }
@@ -185,7 +184,7 @@ final class ForgetfulDisk implements CheckpointFiles {
             Node node = name.getValue();
             Path lies = pathOf(node);
             if (lies == null && random.nextBoolean()) {
-                // Removed, and the removal came through.
+                // The deletion reached the disk.
                 continue;
             }
             Path to = target.resolve(name.getKey());
@@ -220,7 +219,7 @@ final class ForgetfulDisk implements CheckpointFiles {
         return left;
     }
 
-    /** Copies a file, or a directory with all that is in it. */
+    /** Copies a file or directory recursively. */
     static void copy(Path from, Path to) throws IOException {
         if (Files.isDirectory(from)) {
             Files.createDirectories(to);

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A disk that has no room from the n-th write on: half of what is written then, and an exception. It counts what waits for a force. */
+/**
+ * Simulates a disk that fills up after a given number of writes. Later writes store half their data and then fail.
+ * Also tracks unsynced bytes.
+ */
 final class FullDisk implements CheckpointFiles {
     private final CheckpointFiles platform = new PlatformCheckpointFiles();
     private long room;
@@ -18,14 +21,12 @@ final class FullDisk implements CheckpointFiles {
     private long mostUnforcedBytes;
     private volatile boolean refusesForces;
 
-    /**
-     * @param writes that have room
-     */
+    /** @param writes number of writes that succeed */
     FullDisk(long writes) {
         room = writes;
     }
 
-    /** Makes room for so many writes. */
+    /** Sets the number of further writes that succeed. */
     synchronized void room(long writes) {
         room = writes;
     }
@@ -34,12 +35,12 @@ final class FullDisk implements CheckpointFiles {
         return refused;
     }
 
-    /** As a disk that finds out only when it is to keep the bytes. */
+    /** Makes syncs fail, as on a file system with delayed allocation. */
     void refuseForces() {
         refusesForces = true;
     }
 
-    /** Returns the most bytes of blocks that were written and not forced by their name, at any time. */
+    /** Returns the peak size of the blocks written but not yet synced. */
     synchronized long mostUnforcedBytes() {
         return mostUnforcedBytes;
     }

@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No room at each write of a checkpoint and of an install: what there was stays, and all goes on when there is room. */
+/**
+ * Fills the disk at each write of a checkpoint or snapshot installation. Existing state must survive, and work must
+ * resume once space is available.
+ */
 class FullDiskScenario {
     @TempDir
     Path directory;
@@ -48,7 +51,7 @@ class FullDiskScenario {
             assertThat(replica.checkpoints().counters().lastIndex()).isEqualTo(before);
             files.room(Long.MAX_VALUE);
             cluster.write(1, 100, 200);
-            cluster.run("the next", () -> replica.checkpoints().counters().lastIndex() > before);
+            cluster.run("the next checkpoint", () -> replica.checkpoints().counters().lastIndex() > before);
             long hash = replica.hash();
             long applied = replica.applied();
             cluster.kill(1);
@@ -76,7 +79,7 @@ class FullDiskScenario {
                 cluster.files(disk);
                 Replica late = cluster.start(follower);
                 CheckpointCounters counters = late.checkpoints().counters();
-                cluster.run("no room, or all of it", () -> counters.failed() > 0 || counters.installed() > 0);
+                cluster.run("the installation to fail or complete", () -> counters.failed() > 0 || counters.installed() > 0);
                 everyWriteHadItsTurn = counters.failed() == 0;
                 if (!everyWriteHadItsTurn) {
                     assertThat(disk.refused()).isPositive();
@@ -84,7 +87,7 @@ class FullDiskScenario {
                 }
                 disk.room(Long.MAX_VALUE);
                 cluster.awaitSameState();
-                assertThat(counters.installed()).as("room for %d writes", room).isEqualTo(1);
+                assertThat(counters.installed()).as("disk full after %d writes", room).isEqualTo(1);
             }
             assertThat(everyWriteHadItsTurn).isTrue();
         }

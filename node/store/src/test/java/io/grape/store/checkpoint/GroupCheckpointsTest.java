@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checkpoints of one replica: taken, found again, and the log behind them given back. */
+/** Tests checkpointing, recovery and log compaction on a single replica. */
 class GroupCheckpointsTest {
     @TempDir
     Path directory;
@@ -37,7 +37,7 @@ class GroupCheckpointsTest {
             Replica after = cluster.start(1);
             assertThat(after.applied()).isEqualTo(checkpoint).isLessThan(applied);
             assertThat(after.log().firstIndex()).isGreaterThan(1);
-            cluster.run("the tail", () -> after.applied() >= applied);
+            cluster.run("the log tail to be replayed", () -> after.applied() >= applied);
             assertThat(after.hash()).isEqualTo(hash);
             assertThat(after.machine().save()).isEqualTo(saved);
         }
@@ -159,7 +159,7 @@ class GroupCheckpointsTest {
             cluster.createCollection("a");
             cluster.run("a checkpoint", () -> replica.checkpoints().counters().taken() > 0);
             long turns = (cluster.nowNs() - startedNs) / intervalNs + 2;
-            cluster.run("a pause", () -> cluster.nowNs() - startedNs > turns * intervalNs + intervalNs / 10);
+            cluster.run("an idle period", () -> cluster.nowNs() - startedNs > turns * intervalNs + intervalNs / 10);
 
             cluster.write(1, 0, 1);
             cluster.write(1, 1, 2);
@@ -190,10 +190,10 @@ class GroupCheckpointsTest {
             cluster.drop(1);
             assertThat(stores(cluster)).contains("1", "2");
             cluster.write(2, 0, 60);
-            cluster.run("another", () -> newest(cluster) > 100);
-            // A stream may have begun on the one before; what only that one names goes with the next.
+            cluster.run("another checkpoint", () -> newest(cluster) > 100);
+            // The previous checkpoint may be retained for streaming, so deletion can take one more checkpoint.
             cluster.write(2, 60, 120);
-            cluster.run("the files gone", () -> !stores(cluster).contains("1"));
+            cluster.run("the files to be deleted", () -> !stores(cluster).contains("1"));
             cluster.kill(1);
             cluster.start(1);
             cluster.createCollection("c");
@@ -203,7 +203,7 @@ class GroupCheckpointsTest {
 
     @Test
     void entriesGoOnWhileADroppedStoreIsClosedAndTheCheckpointThatTakesItsFilesWaits() throws Exception {
-        // Not the node's counter, which follows only after a checkpoint has become the newest.
+        // Count here, because the node's counter is updated only after the checkpoint is published.
         AtomicInteger written = new AtomicInteger();
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(1, 0), Replica.SEGMENT_ROWS)) {
             Replica replica =
@@ -218,7 +218,7 @@ class GroupCheckpointsTest {
             cluster.createCollection("b");
             release.run();
 
-            cluster.run("the files gone", () -> !stores(cluster).contains("1"));
+            cluster.run("the files to be deleted", () -> !stores(cluster).contains("1"));
             cluster.stop(1);
             assertThat(written).hasValue(before + 1);
         }
@@ -233,7 +233,7 @@ class GroupCheckpointsTest {
 
             cluster.drop(1);
 
-            cluster.run("the files gone", () -> stores(cluster).isEmpty());
+            cluster.run("the files to be deleted", () -> stores(cluster).isEmpty());
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a renewal that was given up has left is removed by a checkpoint, while the renewal begins again under the same name. */
+/** Races the cleanup of an aborted compaction against a new compaction that uses the same directory name. */
 class LeftoverStoreTest {
     private static final String NAME = "1~7";
 
@@ -38,7 +38,7 @@ class LeftoverStoreTest {
         }
     }
 
-    /** The platform's files; before the leftover goes, the renewal does what it can do by then. */
+    /** Returns a file system that, before the first deletion, runs the compaction until it finishes or blocks. */
     private CheckpointFiles files() {
         CheckpointFiles platform = new PlatformCheckpointFiles();
         return (CheckpointFiles) Proxy.newProxyInstance(

@@ -19,9 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A node on a file system of its own, whose device is copied at a step of a checkpoint while nothing is forced: the copy is what
- * a power cut would leave of everything, journal, stores, id maps and checkpoints. Needs the right to mount; without it
- * nothing is tested here.
+ * Runs a node on a loop device and copies the device at a checkpoint step without syncing. The copy is what a power
+ * loss would leave of the journal, stores, id maps and checkpoints. Skipped without permission to mount.
  */
 @Tag("slow")
 class LoopDevicePowerCutScenario {
@@ -41,10 +40,10 @@ class LoopDevicePowerCutScenario {
         boolean made = run("truncate", "-s", DISK_MIB + "M", image.toString())
                 && run("mkfs.ext4", "-q", "-F", image.toString());
         mounted = made && mountDisk(image);
-        Assumptions.assumeTrue(mounted, "this user may not mount a file system");
+        Assumptions.assumeTrue(mounted, "requires permission to mount a file system");
     }
 
-    /** Without commits of the file system's own, so that what is copied is what was forced. */
+    /** Mounts with a long commit interval, so that only synced data reaches the device. */
     private boolean mountDisk(Path from) throws Exception {
         return run("mount", "-o", "loop,commit=300", from.toString(), disk.toString());
     }
@@ -56,11 +55,11 @@ class LoopDevicePowerCutScenario {
         }
     }
 
-    @ParameterizedTest(name = "nothingIsLostByAPowerCutAt{0}")
+    @ParameterizedTest(name = "power loss at {0}")
     @EnumSource(
             names = {
                 "CAPTURED",
-                "STORES_FORCED",
+                "STORES_SYNCED",
                 "MANIFEST_WRITTEN",
                 "MANIFEST_RENAMED",
                 "MANIFEST_DURABLE",
@@ -98,7 +97,10 @@ class LoopDevicePowerCutScenario {
         }
     }
 
-    /** Copies the device on the test's thread, between two turns, while the thread that reached the step waits. */
+    /**
+     * Copies the device on the test thread between cluster steps, while the thread that reached the checkpoint step
+     * waits.
+     */
     private static final class Copier implements CheckpointStep.Listener {
         private final CheckpointStep step;
         private final Path image;

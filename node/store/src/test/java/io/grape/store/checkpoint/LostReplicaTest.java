@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node holds a replica of and damage has left nothing of is not taken for a new group. */
+/** Checks that a replica whose log was destroyed by corruption is not mistaken for a new one. */
 class LostReplicaTest {
     private static final int LOST = 1;
     private static final int OTHER = 2;
@@ -43,7 +43,7 @@ class LostReplicaTest {
         try (Journal journal = Journal.openForRepair(config(), new PlatformFiles())) {
             assertThatThrownBy(() -> LostReplica.refuse(setup(journal, LOST, List.of(1, 2, 3)), null, NODE))
                     .isInstanceOf(FaultException.class)
-                    .hasMessageContaining("nothing is left in it of group 1")
+                    .hasMessageContaining("has no records of group 1")
                     .hasMessageContaining("move the data directory away");
             assertThatThrownBy(() -> LostReplica.refuse(setup(journal, LOST, List.of()), reported(List.of(1, 4)), NODE))
                     .isInstanceOf(FaultException.class);
@@ -74,7 +74,7 @@ class LostReplicaTest {
         return new GroupReplicas(LOST, 1, GroupPhase.SERVING, false, voters, 5, voters, learners, List.of());
     }
 
-    /** One batch has all of the lost group, the next proves that it was forced. */
+    /** Writes and corrupts the group's only batch. A second batch proves that the first was synced. */
     private void writeAndDamage() throws IOException {
         try (Journal journal = Journal.openForRepair(config(), new PlatformFiles())) {
             append(journal.group(LOST), MARK);
@@ -118,7 +118,7 @@ class LostReplicaTest {
                 new GroupCheckpoints.Directories(directory.resolve("checkpoints"), directory.resolve("collections")),
                 new StateMachine(NoStore::create, new Replica.NoReplies(), 100, 8),
                 (path, section) -> {
-                    throw new AssertionError("no store is opened");
+                    throw new AssertionError("no store should be opened");
                 },
                 journal,
                 journal.group(groupId),

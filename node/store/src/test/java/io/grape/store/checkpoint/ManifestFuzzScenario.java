@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Mutated manifests, half of them with checksums that fit again: each is read, or refused with a clear error; none takes the process's
- * memory.
+ * Decodes mutated manifests, half of them with recomputed checksums. Each must decode or fail with a clear error,
+ * without exhausting memory.
  *
- * <p>{@code -Dgrape.fuzz.cases=1000000} makes it a long run, and {@code -Dgrape.fuzz.first=N} begins it with another seed.
+ * <p>Use {@code -Dgrape.fuzz.cases=1000000} for a long run and {@code -Dgrape.fuzz.first=N} to set the first seed.
  */
 @Tag("fuzz")
 class ManifestFuzzScenario {

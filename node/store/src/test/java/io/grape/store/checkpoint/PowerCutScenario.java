@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The power goes: of the files of checkpoints and stores only what was forced is sure to be there, names included. Afterwards
- * every applied write is there again.
+ * Checks that every applied write is recovered after a power loss, which may discard any unsynced data or directory
+ * entry of checkpoints and stores.
  */
 class PowerCutScenario {
     private static final String[] PARTS = {"checkpoints", "collections"};
@@ -25,7 +25,7 @@ class PowerCutScenario {
     @TempDir
     Path directory;
 
-    /** Lets the power go when a step is reached for the n-th time, and stops everything. */
+    /** Simulates a power loss and crash at the given occurrence of a step. */
     private static final class Cut implements CheckpointStep.Listener {
         private final CheckpointStep step;
         private final int time;
@@ -57,7 +57,7 @@ class PowerCutScenario {
         }
     }
 
-    /** Puts what the disk kept in the place of what the process wrote; the journal has tests of its own. */
+    /** Replaces the node's files with those that survived. The journal is tested separately. */
     private static void restore(Path node, Path left) throws IOException {
         for (String part : PARTS) {
             new PlatformCheckpointFiles().delete(node.resolve(part));
@@ -65,7 +65,7 @@ class PowerCutScenario {
         }
     }
 
-    @ParameterizedTest(name = "nothingIsLostByAPowerCutAt{0}OfACheckpoint")
+    @ParameterizedTest(name = "power loss at {0}")
     @MethodSource("io.grape.store.checkpoint.StepTrials#ofACheckpoint")
     void nothingIsLostByAPowerCutWhileACheckpointIsTaken(CheckpointStep step) throws Exception {
         for (int seed = 0; seed < 2; seed++) {
@@ -103,14 +103,13 @@ class PowerCutScenario {
             cluster.createCollection("a");
             for (int round = 0; round < rounds; round++) {
                 cluster.write(1, random.nextInt(300), 300 + random.nextInt(40));
-                // However slow the disk is, it is cut off in the midst of new checkpoints, not of the first one again
-                // and again.
+                // Wait for progress, so that on a slow disk not every round interrupts the first checkpoint.
                 int expected = round / 2;
-                cluster.run("checkpoints on their way", () -> disk.storesForced() >= expected);
+                cluster.run("checkpoint progress", () -> disk.storesForced() >= expected);
                 for (int turns = random.nextInt(8); turns > 0; turns--) {
                     cluster.turn();
                 }
-                // The log first: what it says is compacted was in a durable checkpoint by then.
+                // Copy the log first, so that its compacted prefix is covered by an already durable checkpoint.
                 Path image = images.resolve(Integer.toString(round)).resolve("n1");
                 Files.createDirectories(image);
                 ForgetfulDisk.copy(cluster.directory(1).resolve("journal"), image.resolve("journal"));
@@ -131,14 +130,14 @@ class PowerCutScenario {
         }
     }
 
-    @ParameterizedTest(name = "nothingIsLostByAPowerCutAt{0}OfAnInstall")
+    @ParameterizedTest(name = "power loss at {0}")
     @MethodSource("io.grape.store.checkpoint.StepTrials#ofAnInstall")
     void nothingIsLostByAPowerCutWhileASnapshotIsInstalled(CheckpointStep step) throws Exception {
         Path left = directory.resolve("left");
         try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 20), 4096)) {
             int follower = StepTrials.stoppedFollowerBehindTheLog(cluster);
             ForgetfulDisk disk = new ForgetfulDisk(cluster.directory(follower));
-            // What the first life left is durable.
+            // Treat the files from the previous run as durable.
             for (String part : PARTS) {
                 disk.adopt(cluster.directory(follower).resolve(part));
             }

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a follower can be sent is there, also while the next checkpoint takes its place. */
+/** Checks that the checkpoint exposed to followers keeps its files while a newer one replaces it. */
 class ReplacedCheckpointTest {
-    /** Entries that the apply agent takes in a turn. */
+    /** Entries applied per duty cycle. */
     private static final int A_TURN = 64;
 
     @TempDir
@@ -27,7 +27,7 @@ class ReplacedCheckpointTest {
         AtomicReference<String> shown = new AtomicReference<>();
         CheckpointStep.Listener steps = step -> {
             if (step == CheckpointStep.OLD_REMOVED && armed.get()) {
-                // The test's thread waits meanwhile, so this is the pipeline's turn.
+                // The test thread is waiting, so it is safe to run the pipeline here.
                 shown.set(whatIsShown(running.get(), first.get()));
             }
         };
@@ -55,18 +55,18 @@ class ReplacedCheckpointTest {
             while (shown.get() == null) {
                 Thread.onSpinWait();
             }
-            assertThat(shown.get()).isEqualTo("all there");
+            assertThat(shown.get()).isEqualTo("all files present");
         }
     }
 
-    /** Takes one without a turn of the pipeline. */
+    /** Takes a checkpoint without running the pipeline. */
     private static Checkpoint checkpoint(Replica replica, long after) throws Exception {
         replica.checkpoints().request();
         replica.turnApply();
         Checkpoint newest = replica.checkpoints().newest();
         while (newest == null || newest.index() == after) {
             if (newest != null) {
-                // Whoever wrote the one before may not have been done with it at the first turn.
+                // The previous checkpoint may still have been in progress during the first cycle.
                 replica.turnApply();
             }
             Thread.onSpinWait();
@@ -87,7 +87,7 @@ class ReplacedCheckpointTest {
         return shown.manifest().stores().stream()
                         .allMatch(store ->
                                 Files.exists(directory.resolve("n1/collections").resolve(store.directoryName())))
-                ? "all there"
+                ? "all files present"
                 : "checkpoint " + index + " without files";
     }
 }

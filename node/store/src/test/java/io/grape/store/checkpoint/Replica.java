@@ -36,11 +36,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
-/** One replica with everything but threads and network: the test turns its agents by hand, on a clock of its own. */
+/** A replica with real storage, whose agents the test steps manually on a simulated clock and network. */
 final class Replica implements AutoCloseable {
     /** These replicas save no metadata state, so a backup must never try to read a shard table. */
     static final CheckpointCopy.ShardTableReader NO_SHARD_TABLE = state -> {
-        throw new AssertionError("Unexpected metadata state");
+        throw new AssertionError("unexpected metadata state");
     };
 
     static final int SEGMENT_ROWS = 64;
@@ -60,7 +60,7 @@ final class Replica implements AutoCloseable {
     private long requestNumber;
     private volatile boolean applyIsLate;
 
-    /** What a replica is made of. */
+    /** The settings of a replica. */
     record Parts(Path directory, List<Integer> members, Cluster cluster, CheckpointPolicy policy, int segmentRows) {
         Parts with(CheckpointPolicy other) {
             return new Parts(directory, members, cluster, other, segmentRows);
@@ -154,7 +154,7 @@ final class Replica implements AutoCloseable {
         return journal.forcedPosition();
     }
 
-    /** One turn of every agent; what a step's listener throws on another thread comes out here. */
+    /** Runs one duty cycle of every agent, and rethrows any background failure. */
     void turn() throws Exception {
         Throwable thrown = failure.get();
         if (thrown instanceof RuntimeException known) {
@@ -166,12 +166,12 @@ final class Replica implements AutoCloseable {
         }
     }
 
-    /** From now on the apply thread does not get to its next turn. */
+    /** Stops running the apply agent. */
     void holdUpApply() {
         applyIsLate = true;
     }
 
-    /** Waits for the threads that write checkpoints and close stores, and keeps them busy until the result is run. */
+    /** Occupies all threads that write checkpoints and close stores, until the returned task is run. */
     Runnable holdUpWriters() {
         Phaser all = new Phaser(CheckpointResources.AT_A_TIME + 1);
         for (int i = 0; i < CheckpointResources.AT_A_TIME; i++) {
@@ -236,20 +236,20 @@ final class Replica implements AutoCloseable {
         return sample.hash();
     }
 
-    /** What stopped it, or null. */
+    /** Returns the first fatal error, or null. */
     @Nullable
     Throwable failure() {
         return failure.get();
     }
 
-    /** Ends as a killed process does: nothing more is written or forced but what the files hold already. */
+    /** Simulates a crash by closing without a final checkpoint. */
     void kill() {
         checkpoints.close();
         machine.close();
         journal.close();
     }
 
-    /** Ends as a clean stop does. */
+    /** Shuts down cleanly, with a final checkpoint. */
     @Override
     public void close() {
         try {

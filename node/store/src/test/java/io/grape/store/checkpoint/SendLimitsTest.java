@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How many followers are sent a snapshot at a time, and who comes next. */
+/** Tests the concurrency, fairness and rate limits of outgoing snapshots. */
 class SendLimitsTest {
     private static final long SECOND_NS = 1_000_000_000L;
 
@@ -39,7 +39,7 @@ class SendLimitsTest {
         }
         long later = SendLimits.STALLED_NS + 1;
         assertThat(limits.admit(1, 7, 0, later))
-                .as("whoever stalled comes last")
+                .as("a stalled stream yields")
                 .isFalse();
         assertThat(limits.active(1, later)).isZero();
         assertThat(limits.admit(1, 8, 0, later)).isTrue();
@@ -52,7 +52,7 @@ class SendLimitsTest {
         assertThat(limits.admit(1, 7, 0, 0)).isTrue();
         assertThat(limits.admit(1, 7, 0, 2 * SendLimits.STALLED_NS + 1)).isTrue();
         assertThat(limits.admit(1, 7, 4096, 3 * SendLimits.STALLED_NS)).isTrue();
-        // It got on, if late: at once again.
+        // Late progress renews the slot immediately.
         assertThat(limits.admit(1, 7, 8192, 5 * SendLimits.STALLED_NS)).isTrue();
     }
 

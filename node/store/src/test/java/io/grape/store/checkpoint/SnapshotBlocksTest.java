@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Blocks on their way out and in, with a disk that answers when the test lets it: the pipeline's side never waits. */
+/** Sends and receives blocks while the disk worker is stalled, to check that the pipeline thread never blocks. */
 class SnapshotBlocksTest {
     @TempDir
     Path directory;
@@ -32,7 +32,7 @@ class SnapshotBlocksTest {
     private Checkpoint checkpoint;
     private SnapshotLayout layout;
 
-    /** A checkpoint of two collections, of a dozen blocks. */
+    /** Creates a checkpoint with two collections and about a dozen blocks. */
     @BeforeEach
     void makeCheckpoint() throws Exception {
         try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
@@ -64,7 +64,7 @@ class SnapshotBlocksTest {
                 CheckpointStep.Listener.NONE);
     }
 
-    /** Keeps the disk from answering until the latch is opened. */
+    /** Blocks the worker until the returned latch is released. */
     private CountDownLatch busyDisk() {
         CountDownLatch open = new CountDownLatch(1);
         worker.run(() -> {
@@ -98,7 +98,7 @@ class SnapshotBlocksTest {
         assertThat(stream.read(layout.start(0), target, 0, 4096)).isPositive();
         await(() -> stream.isAtHand(layout.start(1)));
         CountDownLatch again = busyDisk();
-        assertThat(stream.isAtHand(layout.start(1))).as("was fetched ahead").isTrue();
+        assertThat(stream.isAtHand(layout.start(1))).as("the block was prefetched").isTrue();
         assertThat(stream.isAtHand(layout.start(7))).isFalse();
         again.countDown();
         assertThat(stream.isSeal(layout.sealStart())).isTrue();
@@ -128,10 +128,10 @@ class SnapshotBlocksTest {
         worker.close();
         assertThat(failure.get()).isInstanceOf(FaultException.class).hasMessageContaining("segment-");
         assertThat(source.find().manifest()).isNull();
-        assertThat(source.find().damage()).hasMessageContaining("noted in");
+        assertThat(source.find().damage()).hasMessageContaining("recorded in");
     }
 
-    /** Hands a block over in two chunks. */
+    /** Delivers a block in two chunks. */
     private void send(IncomingSnapshot incoming, int block, byte[] bytes) throws IOException {
         assertThat(incoming.next()).isEqualTo(layout.start(block));
         int half = bytes.length / 2;
@@ -169,7 +169,7 @@ class SnapshotBlocksTest {
         assertThat(sent).as("blocks in memory").isEqualTo(4);
         long stands = incoming.next();
         incoming.write(stands, new UnsafeBuffer(blocks[sent]), 0, 8);
-        assertThat(incoming.next()).as("no room, nothing taken").isEqualTo(stands);
+        assertThat(incoming.next()).as("the chunk is ignored without a free buffer").isEqualTo(stands);
         incoming.collect(counters);
         assertThat(counters.receivedBytes()).isZero();
         disk.countDown();
@@ -200,9 +200,9 @@ class SnapshotBlocksTest {
     @Test
     void whatANewerCheckpointRemovedIsNoDamageOfTheOneBefore() throws IOException {
         CheckpointVerifier verifier = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThat(verifier.isVerified(() -> true)).as("no time").isFalse();
+        assertThat(verifier.isVerified(() -> true)).as("verification was cancelled").isFalse();
         verifier.verifySlowly(() -> {
-            // Between two blocks a newer checkpoint becomes durable, and takes away what it does not name.
+            // Simulate a newer checkpoint that completes between two blocks and deletes the old files.
             verifier.requireVerified();
             try {
                 new PlatformCheckpointFiles().delete(source.collections());

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower whose entries are gone from the leader's log gets a checkpoint instead. */
+/** Checks that a follower receives a snapshot when the leader has compacted the entries it needs. */
 class SnapshotInstallTest {
-    /** Some files of more than one block, and of more than one chunk a block. */
+    /** Large enough for multi-block files and multi-chunk blocks. */
     private static final int ROWS = 16_384;
 
     @TempDir
@@ -30,7 +30,7 @@ class SnapshotInstallTest {
             cluster.awaitSameState();
             assertThat(late.checkpoints().counters().installed()).isEqualTo(1);
 
-            // What was installed is a checkpoint like any other.
+            // An installed snapshot also serves as a checkpoint for restart.
             cluster.kill(follower);
             cluster.write(1, 0, 10);
             assertThat(cluster.start(follower).applied()).isGreaterThan(1000);
@@ -44,7 +44,7 @@ class SnapshotInstallTest {
             int follower = killPast(cluster, 3000);
             cluster.dropEvery(7);
             Replica late = cluster.start(follower);
-            cluster.run("a part", () -> late.checkpoints().counters().incomingBytes() > 1 << 20);
+            cluster.run("a partial transfer", () -> late.checkpoints().counters().incomingBytes() > 1 << 20);
             long held = late.checkpoints().counters().incomingBytes();
             cluster.kill(follower);
             Replica again = cluster.start(follower);
@@ -63,7 +63,7 @@ class SnapshotInstallTest {
             cluster.awaitSameState();
             int follower = follower(cluster);
             cluster.run(
-                    "its checkpoint",
+                    "the follower's checkpoint",
                     () -> cluster.at(follower).checkpoints().counters().lastIndex() > 2500);
             cluster.kill(follower);
             cluster.write(1, 10_000, 11_000);
@@ -78,11 +78,10 @@ class SnapshotInstallTest {
             CheckpointCounters received = late.checkpoints().counters();
             assertThat(received.installed()).isEqualTo(1);
             assertThat(received.skippedBytes()).isGreaterThan(2 * 1024 * 120);
-            // Who leads now may lag with its checkpoint behind the one that was sent: only one of everything is
-            // comparable.
+            // The current leader's checkpoint may be older than the one sent, so compare with an up-to-date one.
             Replica leader = leaderOf(cluster);
             leader.checkpoints().request();
-            cluster.run("a checkpoint of everything", () -> newestIndex(leader) == leader.applied());
+            cluster.run("an up-to-date checkpoint", () -> newestIndex(leader) == leader.applied());
             Checkpoint whole = leader.checkpoints().newest();
             assertThat(received.receivedBytes())
                     .isPositive()
@@ -115,9 +114,9 @@ class SnapshotInstallTest {
             int follower = follower(cluster);
             cluster.kill(follower);
             writePast(cluster, 2000);
-            // Checkpoints are written beside the entries, and may be far behind them.
+            // Checkpoints are written asynchronously and may lag far behind the log.
             cluster.run(
-                    "a late snapshot",
+                    "a recent snapshot",
                     () -> leaderOf(cluster).checkpoints().snapshots().index() > 1000);
             Replica late = cluster.start(follower, step -> {
                 if (step == CheckpointStep.INSTALLED) {
@@ -148,7 +147,7 @@ class SnapshotInstallTest {
             long begunNs = System.nanoTime();
             cluster.kill(follower);
             assertThat(Duration.ofNanos(System.nanoTime() - begunNs))
-                    .as("the patience with one that runs is half a minute")
+                    .as("shutdown must not wait for the 30-second pause timeout")
                     .isLessThan(Duration.ofSeconds(15));
         }
     }
@@ -170,7 +169,7 @@ class SnapshotInstallTest {
         return cluster.leader().nodeId() % 3 + 1;
     }
 
-    /** Starts all nodes and kills a follower, whose log has been compacted past what it has when this returns. */
+    /** Starts all nodes, kills a follower and compacts the leader's log past it. Returns the follower's id. */
     private static int killPast(Cluster cluster, int entries) throws Exception {
         cluster.startAll();
         cluster.createCollection("a");

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** What deaths and power cuts at the steps of a checkpoint and of an install have in common. */
+/** Helpers shared by the crash and power loss tests. */
 final class StepTrials {
     private StepTrials() {}
 
-    /** The steps of a checkpoint and of the compaction behind it. */
+    /** Returns the steps of a checkpoint and the subsequent log compaction. */
     static Stream<CheckpointStep> ofACheckpoint() {
         return Stream.of(
                 CheckpointStep.CAPTURED,
@@ -23,7 +23,7 @@ final class StepTrials {
                 CheckpointStep.COMPACTED);
     }
 
-    /** The steps of an install. */
+    /** Returns the steps of a snapshot installation. */
     static Stream<CheckpointStep> ofAnInstall() {
         return Stream.of(
                 CheckpointStep.INCOMING_MANIFEST,
@@ -37,7 +37,7 @@ final class StepTrials {
                 CheckpointStep.SWAPPED);
     }
 
-    /** Does what must end with the death at a step. */
+    /** Runs an action and asserts that it crashes at the given step. */
     static void untilItDies(CheckpointStep step, ThrowingCallable work) {
         try {
             work.call();
@@ -53,23 +53,23 @@ final class StepTrials {
     }
 
     /**
-     * The node alone, started after its death, replays and holds every write up to a mark, and takes more.
+     * Asserts that a restarted single node recovers every write up to a stamp and accepts new writes.
      *
-     * @param applied that it reaches at least
+     * @param applied index that replay must reach
      */
     static void assertHoldsAll(Cluster cluster, Replica after, long applied, long mark, String what) throws Exception {
         cluster.run(
                 "the replay",
                 () -> after.applied() >= applied
                         && after.applied() == after.log().lastIndex());
-        // What was in the log but not applied yet may have come with it.
+        // Replay may also include writes that were logged but not applied before the crash.
         long newest = cluster.newestMark(after, 1);
         assertThat(newest).as(what).isGreaterThanOrEqualTo(mark);
         cluster.assertHoldsAllThrough(after, 1, newest);
         cluster.write(1, 0, 100);
     }
 
-    /** Three members, one of which is stopped and then left behind what the others' logs reach; returns that one. */
+    /** Starts three members, kills a follower and compacts the leader's log past it. Returns the follower's id. */
     static int stoppedFollowerBehindTheLog(Cluster cluster) throws Exception {
         cluster.startAll();
         cluster.createCollection("a");

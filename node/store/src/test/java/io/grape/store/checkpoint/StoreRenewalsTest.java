@@ -27,13 +27,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The turns of the apply thread by hand, on a clock of the test's; other threads do nothing until the test lets them. */
+/** Drives the scheduler on a simulated clock. Background tasks run only when the test executes them. */
 class StoreRenewalsTest {
     private static final int POINTS = 100;
     private static final int WRITES = 20_000;
     private static final long BUDGET_BYTES = 64L << 20;
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** A second: several times what the copy needs. */
+    /** One second is several times as long as a compaction takes here. */
     private static final int TURNS = 100;
 
     @TempDir
@@ -46,7 +46,7 @@ class StoreRenewalsTest {
     private StateMachine machine;
     private StoreRenewals renewals;
     private MappedStore first;
-    /** Begins where a store's own clock is, by which it knows when it was scrolled. */
+    /** Starts at {@code System.nanoTime()}, which stores use to timestamp scrolls. */
     private long nowNs;
 
     private int storesClosed;
@@ -180,7 +180,7 @@ class StoreRenewalsTest {
         assertThat(store()).isNotSameAs(second);
     }
 
-    /** Its moments are half a second after the beginning, and each two seconds from then; this one is due after one. */
+    /** Windows open at 0.5 s and then every 2 s. The compaction becomes due at 1 s. */
     @Test
     void aCopyThatIsDueWaitsForTheMomentOfItsReplica() {
         renewedAndOverwritten(1_024);
@@ -215,7 +215,7 @@ class StoreRenewalsTest {
         return (MappedStore) machine.catalog().byName("points").store();
     }
 
-    /** An open store holds the lock of its directory. */
+    /** Fails while the original store is open, because it holds the directory lock. */
     private void openFirstAgain() {
         PointStore points = first.points();
         PointStore.open(PointStoreConfig.of(points.directory(), points.shape(), BUDGET_BYTES))

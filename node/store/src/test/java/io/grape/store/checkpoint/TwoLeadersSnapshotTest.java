@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two leaders have a checkpoint of the same index, as of a group that is idle, with the same points in another order, as after {@code
- * StoreRenewal}; and a follower hears of the one after the other.
+ * A follower receives snapshots from two successive leaders. Both have the same index and points but a different row
+ * order, as can happen in an idle group after compaction.
  */
 class TwoLeadersSnapshotTest {
     private static final int POINTS = 120;
@@ -41,7 +41,7 @@ class TwoLeadersSnapshotTest {
     private Sender second;
     private long nowNs = 1;
 
-    /** A leader's checkpoint as it is sent. */
+    /** A leader's checkpoint and its stream. */
     private record Sender(Checkpoint checkpoint, SnapshotLayout layout, SnapshotStream stream) {}
 
     private static CheckpointDirectory place(Path home) {
@@ -84,7 +84,7 @@ class TwoLeadersSnapshotTest {
         assertThat(failure.get()).isNull();
     }
 
-    /** One chunk, if the follower takes one; returns where it stands. */
+    /** Sends one chunk if the follower is ready, and returns the offset that it requested. */
     private long send(SnapshotReceiver receiver, Sender from) {
         nowNs += MS;
         long offset = receiver.begin(
@@ -115,7 +115,7 @@ class TwoLeadersSnapshotTest {
         await(() -> send(receiver, first) >= manifestBytes);
 
         await(() -> {
-            // The apply thread holds when it is asked to.
+            // Acknowledge pause requests on behalf of the apply thread.
             checkpointer.hold().mustHold();
             assertThat(checkpointer.counters().rejectedBlocks()).isLessThan(20);
             return send(receiver, second) == second.layout().sealStart();
@@ -171,7 +171,7 @@ class TwoLeadersSnapshotTest {
         }
     }
 
-    /** Takes all of a snapshot and opens its store, as before an installation. */
+    /** Receives a complete snapshot and opens its store, as in preparation for installing it. */
     private MappedStore receive(Sender from) throws IOException {
         IncomingSnapshot incoming = incoming(from, worker);
         incoming.fill(null);
@@ -191,7 +191,7 @@ class TwoLeadersSnapshotTest {
 
     @Test
     void pointsOfASnapshotAreNotLookedUpByTheIdMapOfAnEarlierOneOfTheSameIndex() throws IOException {
-        // Ready to be installed, and given up.
+        // Prepare the first snapshot, then abandon it.
         receive(first).close();
         MappedStore store = receive(second);
         try (StoreReader reader = store.newReader()) {
@@ -215,7 +215,7 @@ class TwoLeadersSnapshotTest {
         try (SnapshotWorker slowDisk = new SnapshotWorker("test-slow", thrown -> failure.set(thrown))) {
             IncomingSnapshot givenUp = incoming(first, slowDisk);
             givenUp.fill(null);
-            // The disk goes on once the next snapshot has looked for its blocks, or waits for the disk.
+            // Stall the worker until the next snapshot has prefilled its blocks or is waiting for the worker.
             slowDisk.run(() -> await(() -> isFilled.get() || filling.getState() == Thread.State.WAITING));
             await(() -> {
                 takeOne(givenUp, first);

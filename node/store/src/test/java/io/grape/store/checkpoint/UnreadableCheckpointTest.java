@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Manifests that cannot be read: what the disk does not give is damage, and what may not be opened is none. */
+/** Checks that a media error on a manifest counts as corruption, but a permission error does not. */
 class UnreadableCheckpointTest {
     @TempDir
     Path directory;
@@ -24,7 +24,7 @@ class UnreadableCheckpointTest {
         byte[] read(Path file) throws IOException;
     }
 
-    /** The platform's files but for the reading of manifests. */
+    /** Returns the real file system with manifest reads overridden. */
     private static CheckpointFiles filesThatRead(Reading reading) {
         CheckpointFiles platform = new PlatformCheckpointFiles();
         return (CheckpointFiles) Proxy.newProxyInstance(
@@ -44,7 +44,7 @@ class UnreadableCheckpointTest {
 
     private static byte[] badBlock(Path file) {
         throw new VectorsException(
-                Reason.CORRUPT_FILE, "file " + file + " cannot be read at offset 4096: the disk says EIO");
+                Reason.CORRUPT_FILE, "file " + file + " cannot be read at offset 4096: EIO");
     }
 
     @Test
@@ -98,7 +98,7 @@ class UnreadableCheckpointTest {
             cluster.createCollection("a");
             cluster.write(1, 0, 200);
             cluster.run("compacted", () -> replica.log().firstIndex() > 60);
-            // The mark in the journal, too.
+            // Let the snapshot marker reach the journal.
             cluster.turn();
             cluster.turn();
             cluster.stop(1);

@@ -15,9 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots and backups leave the system little to write at once. */
+/** Checks that snapshots and backups keep the amount of unsynced data small. */
 class WriteBehindTest {
-    /** So many that each column has blocks of its own. */
+    /** Large enough for each column to have its own blocks. */
     private static final int SEGMENT_ROWS = 1 << 17;
 
     private final FullDisk disk = new FullDisk(Long.MAX_VALUE);

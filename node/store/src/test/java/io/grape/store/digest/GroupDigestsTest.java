@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two replicas of one group over real files; one of them is damaged behind the back of its log. */
+/** Runs two replicas of a group on real files, and corrupts one by writing directly to its store. */
 class GroupDigestsTest {
     private static final int GROUP = 1;
     private static final int POINTS = 200;
@@ -50,7 +50,7 @@ class GroupDigestsTest {
     private final Requests requests = new Requests();
     private long sequence;
 
-    /** A state machine with its digests, and how much of the log it has applied. */
+    /** A state machine with its digests and applied index. */
     private final class Replica implements AutoCloseable {
         final GroupDigests digests = new GroupDigests(GROUP, TABLE.shardCount());
         final OwnedShards owned = new OwnedShards(GROUP, TABLE);
@@ -71,7 +71,7 @@ class GroupDigestsTest {
             }
         }
 
-        /** Walks to the end, three rows at a time. */
+        /** Completes the scan, three rows at a time. */
         void walk() {
             while (digests.doWork(3) > 0) {}
         }
@@ -164,7 +164,7 @@ class GroupDigestsTest {
             assertThat(wrong.digests.isDamaged(each)).isEqualTo(each == shard);
         }
 
-        // What the log writes next is the same everywhere again.
+        // Overwriting the row through the log makes the replicas agree again.
         upsert(damaged, 5);
         check(duty, 5 * INTERVAL_NS);
         assertThat(wrong.digests.mismatches()).isEqualTo(1);
@@ -186,7 +186,7 @@ class GroupDigestsTest {
         duty.doWork(0);
         duty.doWork(INTERVAL_NS);
         replicas.forEach(Replica::applyAll);
-        // One walks at once; the other one half, and then the rest after all points have changed.
+        // One replica scans immediately. The other pauses halfway while every point is overwritten.
         replicas.getFirst().walk();
         for (int turn = 0; turn < 10; turn++) {
             replicas.getLast().digests.doWork(5);
@@ -239,15 +239,15 @@ class GroupDigestsTest {
         assertThat(replica.digests.contents().digests()).isEqualTo(Map.of());
         duty.doWork(3 * INTERVAL_NS);
         replica.applyAll();
-        // A mark that another one follows at once is not walked.
+        // A superseded mark is not scanned.
         duty.doWork(5 * INTERVAL_NS);
         replica.applyAll();
         replica.walk();
         assertThat(replica.digests.contents().index()).isEqualTo(log.size());
     }
 
-    /** The other begins a little later, as after a restart, and takes as long or longer. */
-    @ParameterizedTest(name = "(rows a turn: leader {0}, the other {1})")
+    /** The follower starts scanning slightly later, as it would after a restart. */
+    @ParameterizedTest(name = "(rows per cycle: leader {0}, follower {1})")
     @CsvSource({"5, 5", "5, 2", "2, 5"})
     void aDifferenceIsFoundThoughAWalkTakesLongerThanTheTimeBetweenTwoMarks(int leaderRows, int otherRows) {
         start();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rows of each shard are counted as they are, whatever was written before, meanwhile and since. */
+/** Checks per-shard row counts with writes before, during and after a scan. */
 class RowCensusTest {
     private static final int SHARD_BITS = 2;
     private static final int SHARDS = 1 << SHARD_BITS;
@@ -108,7 +108,7 @@ class RowCensusTest {
         deleted[shard(collection, id)]++;
     }
 
-    /** Walks seven rows at a time, to the end. */
+    /** Runs a complete scan, seven rows at a time. */
     private RowCounts count() {
         nowNs += RowCensus.PAUSE_NS;
         for (int turn = 0; turn < POINTS; turn++) {
@@ -159,7 +159,7 @@ class RowCensusTest {
             long counted = count().walk();
             leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - before);
             assertThat(count().walk())
-                    .as("a look that finds nothing new")
+                    .as("no rescan without changes")
                     .isEqualTo(counted)
                     .isEqualTo(walk);
         }
@@ -185,7 +185,7 @@ class RowCensusTest {
         assertCounted(count());
     }
 
-    /** The room of dead rows is given back by another store of the same points, often when nothing is written any more. */
+    /** Compaction often finishes after the last write, so replacing the store must itself trigger a scan. */
     @Test
     void deadRowsAreNotCountedAnyMoreOnceAnotherStoreOfTheSamePointsHasComeInPlace() {
         upsert(1, 5, true);

@@ -32,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rows of a shard are the same ones whether the store has lists of them, of some of them, or none. */
+/** Checks that the same rows are found whether the shard-to-row index is absent, partial or complete. */
 class ShardRowsTest {
     private static final int SHARD_BITS = 4;
     private static final int POINTS = 6000;
@@ -96,10 +96,10 @@ class ShardRowsTest {
             RowCensus census = new RowCensus(1 << SHARD_BITS, () -> catalog);
             census.doWork(POINTS / 2, 0);
             assertThat(digest(catalog, 3, 7, 11))
-                    .as("half of them are in lists")
+                    .as("half of the rows are indexed")
                     .isEqualTo(before);
             census.doWork(POINTS, 0);
-            assertThat(digest(catalog, 3, 7, 11)).as("all are").isEqualTo(before);
+            assertThat(digest(catalog, 3, 7, 11)).as("all rows are indexed").isEqualTo(before);
 
             BitSet dropped = new BitSet();
             dropped.set(7);

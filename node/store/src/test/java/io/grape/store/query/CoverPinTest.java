@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which shards an answer is of, while a snapshot takes the place of the state. */
+/** Checks the shard coverage of reads that race with snapshot installation. */
 class CoverPinTest {
     private static final ShardTable TABLE = FirstTable.of(16, 2, List.of(0));
 
@@ -44,7 +44,7 @@ class CoverPinTest {
         return machine;
     }
 
-    /** Whoever looked the store up before the snapshot came may begin to search it as long as it is not closed. */
+    /** Simulates a search that looked up the old store before the snapshot and starts just before that store closes. */
     private void search() {
         CoverPin pin = new CoverPin(group);
         pin.begin(group);
@@ -53,7 +53,7 @@ class CoverPinTest {
 
     @Test
     void rowsOfAStoreThatASnapshotReplacesAreNoAnswerForTheShardsOfTheSnapshot() {
-        // By then the group had other shards.
+        // The snapshot owns a different set of shards.
         byte[] snapshot = machine(NoStore::create, new OwnedShards(2, TABLE)).save();
         state.load(9, snapshot, id -> NoStore.INSTANCE);
         assertThat(searched).containsExactly(ErrorCode.MIGRATING);
@@ -63,7 +63,7 @@ class CoverPinTest {
         assertThat(pin.cover()).isEqualTo(ShardCover.of(TABLE, 2));
     }
 
-    /** Tells when it is about to be closed. */
+    /** Runs a callback when closed. */
     private static final class Closing extends NoPoints {
         private final Runnable closes;
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A searcher holds memory by the size of its store, and so does the store's list of rows: neither may outlive the collection. */
+/** Checks that cached readers, which hold memory proportional to their store's size, do not leak. */
 class StoreReadersTest {
     private static final int GROUP = HostedGroups.METADATA;
 
@@ -61,9 +61,9 @@ class StoreReadersTest {
     void whatReadTheStoreBeforeIsClosedAndTheOthersStay() {
         Collection other = create("other");
         readers.of(GROUP, other);
-        readers.of(GROUP, create("renewed"));
-        state.renew(Objects.requireNonNull(state.catalog().byName("renewed")), new NoPoints());
-        Collection renewed = Objects.requireNonNull(state.catalog().byName("renewed"));
+        readers.of(GROUP, create("compacted"));
+        state.renew(Objects.requireNonNull(state.catalog().byName("compacted")), new NoPoints());
+        Collection renewed = Objects.requireNonNull(state.catalog().byName("compacted"));
         readers.of(GROUP, renewed);
         assertThat(open).containsExactly(other.store(), renewed.store());
     }

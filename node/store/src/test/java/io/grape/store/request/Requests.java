@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Encodes requests for tests. Each call overwrites the buffer; {@link #length()} is that of the last one. */
+/** Encodes requests for tests. Each call overwrites the buffer and updates {@link #length()}. */
 public final class Requests {
     public static final long SESSION = 77;
 
@@ -23,13 +23,13 @@ public final class Requests {
     private long knownIndex;
     private long expectedVersion = UpsertView.ANY_VERSION;
 
-    /** The index that the next requests say their client had heard of. */
+    /** Sets the highest log index known to the client for all subsequent requests. */
     public Requests knowing(long index) {
         knownIndex = index;
         return this;
     }
 
-    /** The version that every point of the next request must have; any again after it. */
+    /** Sets the expected version of every point in the next upsert or delete only. */
     public Requests expecting(long version) {
         expectedVersion = version;
         return this;
@@ -74,7 +74,9 @@ public final class Requests {
         return this;
     }
 
-    /** Points with ids first, first + 1, ...; the payload of each is its id as text when {@code withPayload}. */
+    /**
+     * Encodes an upsert with consecutive ids. If {@code withPayload} is set, each payload is the point's id as text.
+     */
     public Requests upsert(
             long client,
             long sequence,

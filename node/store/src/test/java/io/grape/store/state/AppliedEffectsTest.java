@@ -24,7 +24,7 @@ class AppliedEffectsTest {
         assertThat(first).isBetween(end - AppliedEffects.CAPACITY + 2, end - 1000);
         for (long index = first; index <= end; index++) {
             if (effects.changed(index) != (index % 3 == 0)) {
-                assertThat(index).as("an entry with another answer").isNegative();
+                assertThat(index).as("index with an incorrect effect bit").isNegative();
             }
         }
     }

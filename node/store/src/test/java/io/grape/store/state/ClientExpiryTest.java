@@ -35,7 +35,7 @@ class ClientExpiryTest {
         state.close();
     }
 
-    /** A write of one point whose client had heard of an index when it sent the write first. */
+    /** Applies a single-point write with the given known index. */
     private String write(long client, long sequence, long knownIndex) {
         return state.apply(requests.knowing(knownIndex).upsert(client, sequence, 0, 1, 100 + sequence, false, VECTOR));
     }
@@ -76,7 +76,7 @@ class ClientExpiryTest {
         advance(500);
         advance(500);
         assertThat(write(2, 7, 4)).isEqualTo("7: 1 at 5");
-        // Its window is open again: an old copy of another sequence still cannot be told from a new write.
+        // The window is open again, but a write with an old known index could still be a duplicate.
         assertThat(write(2, 1, 1)).isEqualTo("1: SESSION_EXPIRED");
         assertThat(write(2, 7, 4)).isEqualTo("7: 1 at 5 again");
         assertThat(write(2, 8, 1)).isEqualTo("8: SESSION_EXPIRED");
@@ -89,7 +89,7 @@ class ClientExpiryTest {
         write(3, 1, 1);
         assertThat(write(4, 1, 3)).isEqualTo("1: 1 at 4");
         assertThat(state.machine.clientCount()).isEqualTo(MAX_CLIENTS);
-        // Client 1 was forgotten for client 4. It created the collection at index 1 and knew of none.
+        // Client 4 evicted client 1, which created the collection at index 1 with known index 0.
         assertThat(state.apply(requests.knowing(0).create(1, 1, "c", 1, Metric.DOT)))
                 .isEqualTo("1: SESSION_EXPIRED");
         assertThat(write(2, 1, 1)).isEqualTo("1: 1 at 2 again");
@@ -130,7 +130,7 @@ class ClientExpiryTest {
         try (StateMachines other = new StateMachines(directory.resolve("other"), MAX_CLIENTS)) {
             other.apply(requests.knowing(0).create(1, 1, "c", 1, Metric.DOT));
             assertThat(state.hash()).isEqualTo(other.hash());
-            // Refused by the state, so that no point differs.
+            // These writes are rejected, so only the deduplication state differs.
             state.apply(requests.knowing(0).drop(5, 1, 99));
             other.apply(requests.knowing(0).drop(6, 1, 99));
             assertThat(state.hash()).isNotEqualTo(other.hash());
@@ -187,7 +187,7 @@ class ClientExpiryTest {
         return table;
     }
 
-    /** Those that wrote to the source within the last hour can be as many as a table holds, and none of them may ever write here. */
+    /** The source group's clients could fill the table even though they may never write to this group. */
     @Test
     void clientsThatComeWithAShardPushNobodyOutWhoWritesHere() {
         ClientTable table = writtenToBy(1, 3);
@@ -200,7 +200,7 @@ class ClientExpiryTest {
         for (long client = 1; client <= 3; client++) {
             ClientWindow window = table.window(client, client);
             assertThat(window)
-                    .as("client %s, which heard of its own write", client)
+                    .as("window of local client %s", client)
                     .isNotNull();
             assertThat(window.isNew(client)).isTrue();
             table.changed(window, 10 + client);

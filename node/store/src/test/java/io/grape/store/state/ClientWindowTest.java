@@ -33,11 +33,11 @@ class ClientWindowTest {
         window.merge(other, 40);
         assertThat(window.index(1)).isEqualTo(40);
         assertThat(window.changed(1)).isEqualTo(7);
-        assertThat(window.index(2)).as("the version that the point had").isEqualTo(90);
-        assertThat(window.holds(3)).as("what a group does not own says nothing").isFalse();
+        assertThat(window.index(2)).as("the point's actual version").isEqualTo(90);
+        assertThat(window.holds(3)).as("NOT_OWNER outcomes are not merged").isFalse();
     }
 
-    /** Against a map that is plainly right, with gaps, repetitions and marks that jump. */
+    /** Compares the window with a reference map under gaps, duplicates and large watermark jumps. */
     @Test
     void everySequenceAboveTheMarkIsHeldHoweverManyThereAre() {
         for (int seed = 0; seed < 100; seed++) {

@@ -120,7 +120,7 @@ class ConditionalWritesTest {
         assertThat(state.replies.getLast()).isEqualTo("3: 1 at 3");
     }
 
-    /** A delete as version 1 wrote it: shorter blocks. */
+    /** Encodes a delete with the shorter blocks of schema version 1. */
     private UnsafeBuffer olderDelete(long sequence, long id) {
         requests.expecting(99).delete(1, sequence, 1, id);
         int header = 8;

@@ -14,10 +14,11 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Whatever is repeated, delayed and forgotten, no write is applied twice, and no client that keeps up is refused. The
- * model is the plain one: all writes that were ever applied, with their index.
+ * Checks that retries, delays and evictions never cause a write to be applied twice or an up-to-date client to be
+ * rejected. The model maps every applied write to its log index.
  *
- * <p>The writes make one collection over and over: the same again is a success, and its answer names the index that applied it.
+ * <p>Every write creates the same collection. This always succeeds, and the response reveals the index at which it
+ * was applied.
  */
 class ExactlyOnceStateProperty {
     private static final int CLIENTS = 6;
@@ -28,7 +29,7 @@ class ExactlyOnceStateProperty {
 
     private final Requests requests = new Requests();
 
-    /** What one replica answered. */
+    /** Records the responses of one replica. */
     private static final class Answers implements Replies {
         private final List<String> lines = new ArrayList<>();
         private long writtenAt;
@@ -75,7 +76,7 @@ class ExactlyOnceStateProperty {
             apply(machine, other, index);
             if (!repeats && write.knownIndex() == index - 1) {
                 assertThat(answers.writtenAt)
-                        .as("a client that keeps up is never refused")
+                        .as("an up-to-date client is never rejected")
                         .isEqualTo(index);
             }
             if (answers.writtenAt != 0) {

@@ -3,7 +3,7 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.ErrorCode;
 import org.agrona.DirectBuffer;
 
-/** A store without points that, unlike that of group 0, takes deletes. */
+/** An always-empty store that, unlike {@link NoStore}, accepts deletes. */
 public class NoPoints implements CollectionStore {
     @Override
     public void upsert(

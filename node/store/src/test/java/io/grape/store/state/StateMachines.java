@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A state machine on real stores, fed entry by entry, with a line for each answer. */
+/** Runs a state machine on real stores and records each response as a line of text. */
 final class StateMachines implements AutoCloseable {
     final List<String> replies = new ArrayList<>();
     final StateMachine machine;
@@ -38,7 +38,7 @@ final class StateMachines implements AutoCloseable {
         machine = new StateMachine(stores, recorder, maxClients, 4);
     }
 
-    /** Applies a command as the next entry and returns what was answered, or "" if nothing was. */
+    /** Applies a command as the next entry and returns its response, or an empty string if there is none. */
     String apply(Requests request) {
         index++;
         int before = replies.size();
@@ -53,7 +53,7 @@ final class StateMachines implements AutoCloseable {
     long hash() {
         StateSample sample = new StateSample();
         if (!machine.sample(sample)) {
-            throw new IllegalStateException("no one applies, and yet the state cannot be sampled");
+            throw new IllegalStateException("cannot sample the state although no entry is being applied");
         }
         return sample.hash();
     }

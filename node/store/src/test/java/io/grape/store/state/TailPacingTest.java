@@ -77,7 +77,7 @@ class TailPacingTest {
         int rows = 3_000;
         try (VectorCollection points = open(directory, dimension)) {
             fill(points, dimension, 0, rows);
-            // A tail is long here from half a thousand rows on.
+            // With these limits, throttling starts at about 500 unindexed rows.
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 16 * 1024).newGate();
             assertThat(points.buildWork(4)).isPositive();
             assertThat(gate.mustWait(points, 10)).isFalse();
@@ -87,7 +87,7 @@ class TailPacingTest {
             pass(1, 0);
             for (int single = 0; single < 50; single++) {
                 assertThat(gate.mustWait(points, 10))
-                        .as("nobody writes in bulk")
+                        .as("no bulk load")
                         .isFalse();
             }
             pass(20, 1_000_000);
@@ -102,7 +102,7 @@ class TailPacingTest {
             assertThat(gate.mustWait(points, 10)).isTrue();
             pass(1, 50_000);
             assertThat(gate.mustWait(points, 10))
-                    .as("half a thousand points a second are not what makes it long")
+                    .as("500 points per second are always admitted")
                     .isFalse();
             link(points, rows);
             assertThat(gate.mustWait(points, 10)).isFalse();
@@ -119,24 +119,24 @@ class TailPacingTest {
             TailPacing.Gate gate = new TailPacing(activity, 32 * MIB, 4 * MIB).newGate();
             passTheBeginningOfBulkWrites();
             assertThat(gate.mustWait(points, 100)).isFalse();
-            assertThat(gate.mustWait(points, 100)).as("nobody searches").isFalse();
+            assertThat(gate.mustWait(points, 100)).as("no searches").isFalse();
             searches++;
             pass(1, 50_000);
             assertThat(gate.mustWait(points, 100)).isFalse();
             assertThat(gate.mustWait(points, 100))
-                    .as("the one before is not stored")
+                    .as("the previous batch is pending")
                     .isTrue();
             assertThat(gate.mustWait(points, 1))
                     .as("a single write does not wait")
                     .isFalse();
             fill(points, dimension, 2_500, 1);
-            assertThat(gate.mustWait(points, 100)).as("and lets no batch in").isTrue();
+            assertThat(gate.mustWait(points, 100)).as("a single write does not unblock the batch").isTrue();
             fill(points, dimension, 2_501, 100);
             assertThat(gate.mustWait(points, 100)).isFalse();
             assertThat(gate.mustWait(points, 100)).isTrue();
             pass(50, 1_000_000);
             assertThat(gate.mustWait(points, 100))
-                    .as("the one before came to nothing")
+                    .as("the previous batch timed out")
                     .isFalse();
         }
     }
@@ -169,7 +169,7 @@ class TailPacingTest {
             while (rows < 4_000 && !gate.mustWait(points, 100)) {
                 rows += 100;
             }
-            assertThat(rows).as("before the journal has seen any").isEqualTo(100);
+            assertThat(rows).as("rows admitted before any reach the journal").isEqualTo(100);
             fill(points, dimension, 0, rows);
             for (long pointsPerSecond : new long[] {1_000, 2_000, 4_000}) {
                 int before = rows;

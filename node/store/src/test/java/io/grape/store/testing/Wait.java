@@ -15,7 +15,7 @@ public final class Wait {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0 || Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("Condition not met within " + timeout.toMillis() + " ms: " + description);
+                throw new AssertionError("condition not met within " + timeout.toMillis() + " ms: " + description);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }

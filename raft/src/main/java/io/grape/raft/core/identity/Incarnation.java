@@ -3,15 +3,15 @@ package io.grape.raft.core.identity;
 import io.grape.platform.HotPath;
 
 /**
- * The number of one life of a node's process over its disk, as it travels in every message.
+ * Encodes an incarnation, which identifies one run of a process on a data directory and is sent in every message.
  *
  * <pre>
- *  63 | 62 .. 32          | 31 .. 0
- *   0 | drawn at a start  | number of the start, from 1
+ *  63 | 62 .. 32     | 31 .. 0
+ *   0 | random nonce | start count, from 1
  * </pre>
  *
- * <p>The start number orders the lives of one disk. The drawn part tells two lives of the same number apart: an old copy of
- * a disk counts on from where the copy was made, and so gives out numbers that were given out before.
+ * <p>The start count orders the incarnations of one data directory. The nonce distinguishes incarnations with the
+ * same count, which occur when a directory is restored from an earlier copy.
  */
 public final class Incarnation {
     private static final int DRAWN_SHIFT = Integer.SIZE;
@@ -20,16 +20,16 @@ public final class Incarnation {
     private Incarnation() {}
 
     /**
-     * Returns the number of a life.
+     * Returns the encoded incarnation.
      *
-     * @param start  number of the start of this disk, at most 2^32 - 1
-     * @param random drawn at this start; its sign is not used
+     * @param start number of starts on this data directory, at most 2^32 - 1
+     * @param random random value generated at startup; the sign bit is ignored
      */
     public static long of(long start, int random) {
         return (long) (random & Integer.MAX_VALUE) << DRAWN_SHIFT | (start & START_MASK);
     }
 
-    /** Returns whether a life of a disk began after another one of the same disk. */
+    /** Returns whether the first incarnation started after the second. Both must have the same storage id. */
     @HotPath
     public static boolean isLater(long incarnation, long than) {
         return (incarnation & START_MASK) > (than & START_MASK);

@@ -4,24 +4,24 @@ import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /**
- * What is known of each node's lives: the disk that is the node, and the latest life of it.
+ * Maps each node id to its storage id, latest incarnation and state.
  *
- * <p>A handful of nodes, so looking one up is a walk over an array. Grows when a node is new; allocates nothing otherwise.
+ * <p>Groups are small, so lookups use a linear scan. Allocates only when a node is added. Not thread-safe.
  */
 public final class LifeTable {
-    /** No such node. */
+    /** Returned by {@link #find} for an unknown node. */
     public static final int NULL_SLOT = -1;
 
-    /** The latest life of the node's disk is known. */
+    /** State of a peer whose latest incarnation is recorded. */
     public static final int KNOWN = 0;
 
-    /** This node itself: it belongs to the group and may vote. */
+    /** State of the local node once it has bootstrapped and may vote. */
     public static final int FORMED = 1;
 
-    /** The disk holds less than it once acknowledged; it is heard no more. */
+    /** State of a node that lost acknowledged entries. Its messages are ignored. */
     public static final int EXCLUDED = 2;
 
-    /** Nothing is known any more. */
+    /** Passed to {@link #put} to remove a node's record. */
     public static final int FORGOTTEN = 3;
 
     private int[] nodes = {};
@@ -30,10 +30,10 @@ public final class LifeTable {
     private int[] states = {};
     private int count;
 
-    /** Creates a table that knows nobody. */
+    /** Creates an empty table. */
     public LifeTable() {}
 
-    /** Notes what is known of a node; {@link #FORGOTTEN} removes it. */
+    /** Adds or updates a node's record, or removes it if the state is {@link #FORGOTTEN}. */
     public void put(int nodeId, long diskId, long incarnation, int state) {
         int slot = find(nodeId);
         if (state == FORGOTTEN) {
@@ -71,7 +71,7 @@ public final class LifeTable {
         }
     }
 
-    /** Becomes a copy of another table. */
+    /** Replaces the contents with those of another table. */
     public void set(LifeTable other) {
         count = 0;
         for (int slot = 0; slot < other.count; slot++) {
@@ -90,25 +90,25 @@ public final class LifeTable {
         return NULL_SLOT;
     }
 
-    /** Returns how many nodes are known. */
+    /** Returns the number of nodes. */
     @HotPath
     public int count() {
         return count;
     }
 
-    /** Returns the node of a slot. */
+    /** Returns the node id in a slot. */
     @HotPath
     public int nodeId(int slot) {
         return nodes[slot];
     }
 
-    /** Returns the disk that is the node; 0 if it never said. */
+    /** Returns the storage id in a slot, or 0 if the node has not reported one. */
     @HotPath
     public long diskId(int slot) {
         return disks[slot];
     }
 
-    /** Returns the latest life of that disk. */
+    /** Returns the latest incarnation in a slot. */
     @HotPath
     public long incarnation(int slot) {
         return incarnations[slot];

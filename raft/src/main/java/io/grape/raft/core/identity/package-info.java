@@ -1,6 +1,8 @@
 /**
- * Which disk, and which life of it, stands behind a node id: pure bookkeeping of the pipeline's thread. Knows nothing of
- * messages, logs or roles; the core decides what follows from it, and the log makes it durable.
+ * Data structures that record the storage id and incarnation of each node. The core enforces the identity rules, and
+ * the log persists the records.
+ *
+ * <p>Called on the pipeline thread. Does not depend on messages, logs or roles.
  */
 @NullMarked
 package io.grape.raft.core.identity;

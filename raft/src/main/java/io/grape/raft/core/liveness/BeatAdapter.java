@@ -10,14 +10,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads frames of heartbeats and answers, whatever comes: every length is compared with what is there before it is
- * followed, and nothing throws.
+ * Decodes frames of coalesced heartbeats and responses. Every length is bounds-checked before use, and invalid input
+ * never throws.
  *
- * <p>A sender of a newer version may have longer blocks and elements; what this version knows stands at their beginning.
- * A state that has no meaning here is read as AWAKE, which only keeps a group from resting. Thread: the pipeline.
+ * <p>Fields appended by newer schema versions are skipped. An unknown state is read as AWAKE, which at worst prevents
+ * hibernation.
+ *
+ * <p>Confined to the pipeline thread.
  */
 public final class BeatAdapter {
-    /** The frame cannot be used. */
+    /** Returned by {@link #wrap} for an invalid frame. */
     public static final int MALFORMED = -1;
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -34,16 +36,19 @@ public final class BeatAdapter {
     private int at;
     private int left;
 
-    /** Creates a reader of any number of frames. */
+    /** Creates a reusable adapter. */
     public BeatAdapter() {}
 
-    /** Tells whether a template is one of the frames that this class reads. */
+    /** Returns whether this adapter decodes the given template. */
     @HotPath
     public static boolean reads(int templateId) {
         return templateId == NodeHeartbeatDecoder.TEMPLATE_ID || templateId == NodeHeartbeatReplyDecoder.TEMPLATE_ID;
     }
 
-    /** Checks a frame and goes before its first group; returns the template id or {@link #MALFORMED}. */
+    /**
+     * Validates a frame and positions the adapter before its first group. Returns the template id or
+     * {@link #MALFORMED}.
+     */
     @HotPath
     public int wrap(DirectBuffer buffer, int offset, int length) {
         left = 0;
@@ -85,7 +90,7 @@ public final class BeatAdapter {
         return template;
     }
 
-    /** Goes to the next group; false after the last one. */
+    /** Advances to the next group, or returns false if there is none. */
     @HotPath
     public boolean next() {
         if (left == 0) {
@@ -96,27 +101,27 @@ public final class BeatAdapter {
         return true;
     }
 
-    /** Returns whether the frame holds answers. */
+    /** Returns whether the frame contains responses. */
     public boolean isAnswer() {
         return answers;
     }
 
-    /** Returns the node that sent the frame; not negative. */
+    /** Returns the sender's node id, which is non-negative. */
     public int sourceNodeId() {
         return sourceNodeId;
     }
 
-    /** Returns the life of the sender's process. */
+    /** Returns the sender's incarnation. */
     public long incarnation() {
         return incarnation;
     }
 
-    /** Returns the disk of the sender, or 0. */
+    /** Returns the sender's storage id, or 0 if it has none. */
     public long diskId() {
         return diskId;
     }
 
-    /** Returns the current group. */
+    /** Returns the id of the current group. */
     @HotPath
     public int groupId() {
         return frame.getInt(at, ORDER);
@@ -128,19 +133,19 @@ public final class BeatAdapter {
         return frame.getLong(at + NodeHeartbeatDecoder.GroupsDecoder.termEncodingOffset(), ORDER);
     }
 
-    /** Returns the index that may be committed; of a heartbeat only. */
+    /** Returns the index that the follower may commit. Not valid for responses. */
     @HotPath
     public long index() {
         return frame.getLong(at + NodeHeartbeatDecoder.GroupsDecoder.indexEncodingOffset(), ORDER);
     }
 
-    /** Returns the term of the entry there; of a heartbeat only. */
+    /** Returns the term of the entry at {@link #index()}. Not valid for responses. */
     @HotPath
     public long indexTerm() {
         return frame.getLong(at + NodeHeartbeatDecoder.GroupsDecoder.indexTermEncodingOffset(), ORDER);
     }
 
-    /** Returns the request. */
+    /** Returns the request id. */
     @HotPath
     public long requestId() {
         int offset = answers
@@ -149,7 +154,7 @@ public final class BeatAdapter {
         return frame.getLong(at + offset, ORDER);
     }
 
-    /** Returns the confirmation round of reads. */
+    /** Returns the id of the ReadIndex round. */
     @HotPath
     public long readId() {
         int offset = answers
@@ -158,7 +163,7 @@ public final class BeatAdapter {
         return frame.getLong(at + offset, ORDER);
     }
 
-    /** Returns the SBE value of {@code BeatState}; AWAKE if it has no meaning here. */
+    /** Returns the SBE value of {@code HeartbeatState}, or AWAKE if the value is unknown. */
     @HotPath
     public short state() {
         int offset = answers

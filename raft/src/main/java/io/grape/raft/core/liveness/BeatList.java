@@ -4,9 +4,9 @@ import io.grape.platform.HotPath;
 import java.util.Arrays;
 
 /**
- * Heartbeats, or answers to them, of any groups to any peers, in the order in which they came up.
+ * Collects heartbeats or heartbeat responses for all groups and peers, in insertion order.
  *
- * <p>Grows when it must and never shrinks. Thread: its owner's.
+ * <p>Grows on demand and never shrinks. Not thread-safe.
  */
 public final class BeatList {
     private int[] nodeIds = new int[64];
@@ -19,13 +19,13 @@ public final class BeatList {
     private short[] states = new short[64];
     private int count;
 
-    /** Creates an empty list. */
+    /** Creates an empty batch. */
     public BeatList() {}
 
     /**
-     * Adds a heartbeat.
+     * Adds a heartbeat or response.
      *
-     * @param state SBE value of {@code BeatState}
+     * @param state SBE value of {@code HeartbeatState}
      */
     @HotPath
     @SuppressWarnings("TooManyParameters")
@@ -45,17 +45,17 @@ public final class BeatList {
         count++;
     }
 
-    /** Returns how many there are. */
+    /** Returns the number of elements. */
     public int count() {
         return count;
     }
 
-    /** Returns the peer that number {@code i} is for. */
+    /** Returns the destination of element {@code i}. */
     public int nodeId(int i) {
         return nodeIds[i];
     }
 
-    /** Returns the group. */
+    /** Returns the group id. */
     public int groupId(int i) {
         return groupIds[i];
     }
@@ -65,32 +65,32 @@ public final class BeatList {
         return terms[i];
     }
 
-    /** Returns the index that the peer may commit; 0 in an answer. */
+    /** Returns the index that the peer may commit; 0 in a response. */
     public long index(int i) {
         return indices[i];
     }
 
-    /** Returns the term of the entry at that index. */
+    /** Returns the term of the entry at {@link #index}. */
     public long indexTerm(int i) {
         return indexTerms[i];
     }
 
-    /** Returns the request. */
+    /** Returns the request id. */
     public long requestId(int i) {
         return requestIds[i];
     }
 
-    /** Returns the confirmation round of reads. */
+    /** Returns the id of the ReadIndex round. */
     public long readId(int i) {
         return readIds[i];
     }
 
-    /** Returns the SBE value of {@code BeatState}. */
+    /** Returns the SBE value of {@code HeartbeatState}. */
     public short state(int i) {
         return states[i];
     }
 
-    /** Forgets all. */
+    /** Removes all elements. */
     public void clear() {
         count = 0;
     }

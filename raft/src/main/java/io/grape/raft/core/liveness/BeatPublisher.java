@@ -10,13 +10,18 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes the heartbeats and answers of a turn as frames: one a peer, or as many as their bounded length asks for.
+ * Encodes a batch of heartbeats or responses as one frame per peer, or several if the frame size limit requires it.
  *
- * <p>Thread: the pipeline. Allocates nothing after construction. Lengths come from the schema; elements are written by the
- * generated offsets, since the encoder of a group wants its count before the first element.
+ * <p>Elements are written at the generated field offsets, because the SBE group encoder needs the element count in
+ * advance.
+ *
+ * <p>Confined to the pipeline thread. Does not allocate after construction.
  */
 public final class BeatPublisher {
-    /** Groups in one frame: about 16 KiB, a dozen datagrams, so that the loss of one does not cost a large frame. */
+    /**
+     * Maximum groups per frame. Limits a frame to about 16 KiB, or a dozen datagrams, to bound the cost of packet
+     * loss.
+     */
     public static final int MAX_GROUPS_PER_FRAME = 320;
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -39,9 +44,11 @@ public final class BeatPublisher {
     private int inFrame;
 
     /**
-     * @param nodeId      this node
-     * @param incarnation of this node's process
-     * @param diskId      of this node's data directory, or 0
+     * Creates a publisher.
+     *
+     * @param nodeId local node id
+     * @param incarnation local incarnation
+     * @param diskId local storage id, or 0
      */
     public BeatPublisher(int nodeId, long incarnation, long diskId) {
         this.nodeId = nodeId;
@@ -50,10 +57,10 @@ public final class BeatPublisher {
     }
 
     /**
-     * Writes the heartbeats to one peer.
+     * Sends the heartbeats addressed to one peer.
      *
-     * @param evenEmpty whether a frame is sent although no group has a heartbeat: it says that this node lives
-     * @return frames sent
+     * @param evenEmpty whether to send an empty frame as a node-level heartbeat if there are none
+     * @return number of frames sent
      */
     @HotPath
     public int heartbeats(BeatList list, int toNodeId, boolean evenEmpty, FrameSink sink) {
@@ -71,7 +78,7 @@ public final class BeatPublisher {
         return wanted ? frames + endHeartbeat(toNodeId, sink) : frames;
     }
 
-    /** As {@link #heartbeats}, for answers. */
+    /** Like {@link #heartbeats}, but sends responses. */
     @HotPath
     public int answers(BeatList list, int toNodeId, boolean evenEmpty, FrameSink sink) {
         int frames = 0;

@@ -2,9 +2,9 @@ package io.grape.raft.core.liveness;
 
 import org.agrona.DirectBuffer;
 
-/** Where written frames go. Thread: the pipeline. Must neither block nor allocate. */
+/** Receives encoded frames for sending. Called on the pipeline thread; implementations must not block or allocate. */
 @FunctionalInterface
 public interface FrameSink {
-    /** Takes one frame; the buffer is valid during the call. */
+    /** Sends one frame. The buffer is valid only during the call. */
     void send(int nodeId, DirectBuffer frame, int offset, int length);
 }

@@ -5,10 +5,10 @@ import io.grape.raft.core.identity.Incarnation;
 import java.util.Arrays;
 
 /**
- * What a node knows of the life of its peers, from frames alone: when each was last heard, in which incarnation, and what
- * is owed to it. One for all groups, so that its cost does not grow with them.
+ * Detects node failures and restarts from heartbeat frames. Tracks each peer's last contact time, incarnation and
+ * pending response. All groups share one instance, so the cost is independent of the number of groups.
  *
- * <p>Pure: times come in. Thread: the pipeline. Allocates only when a peer is seen for the first time.
+ * <p>The caller supplies the time. Confined to the pipeline thread. Allocates only when a new peer is added.
  */
 public final class NodeLiveness {
     private final long timeoutNs;
@@ -23,25 +23,27 @@ public final class NodeLiveness {
     private int count;
 
     /**
-     * @param timeoutNs  a peer that is not heard for longer than this is lost
-     * @param intervalNs how often a frame is due to a peer that relies on us
+     * Creates a tracker with no peers.
+     *
+     * @param timeoutNs time without a frame after which a peer is considered lost
+     * @param intervalNs interval between node-level heartbeats to a peer
      */
     public NodeLiveness(long timeoutNs, long intervalNs) {
         this.timeoutNs = timeoutNs;
         this.intervalNs = intervalNs;
     }
 
-    /** Returns how many peers were ever seen. */
+    /** Returns the number of peers seen so far. */
     public int count() {
         return count;
     }
 
-    /** Returns a peer. */
+    /** Returns the node id in a slot. */
     public int nodeId(int i) {
         return nodeIds[i];
     }
 
-    /** Returns the place of a peer, which it gets if it has none. */
+    /** Returns the peer's slot, assigning one if necessary. */
     @HotPath
     public int learn(int nodeId) {
         for (int i = 0; i < count; i++) {
@@ -69,17 +71,17 @@ public final class NodeLiveness {
         return count++;
     }
 
-    /** As {@link #heard(int, long, long, boolean, long)}, for the frame that is wrapped. */
+    /** Calls {@link #heard(int, long, long, boolean, long)} with the fields of the wrapped frame. */
     @HotPath
     public boolean heard(BeatAdapter frame, long nowNs) {
         return heard(frame.sourceNodeId(), frame.incarnation(), frame.diskId(), frame.isAnswer(), nowNs);
     }
 
     /**
-     * Notes a frame.
+     * Records a received frame.
      *
-     * @param isAnswer whether it answers one of ours; other frames are owed an answer
-     * @return whether the peer began another life, or is on another disk, since it was last heard
+     * @param isAnswer whether the frame is a response; any other frame requires a response
+     * @return whether the peer has restarted or changed its storage id since its last frame
      */
     @HotPath
     public boolean heard(int nodeId, long incarnation, long diskId, boolean isAnswer, long nowNs) {
@@ -99,7 +101,7 @@ public final class NodeLiveness {
         return reborn;
     }
 
-    /** Tells once that a peer was not heard for too long. */
+    /** Returns true once each time the peer times out. */
     @HotPath
     public boolean takeLost(int i, long nowNs) {
         if (!alive[i] || nowNs - heardNs[i] <= timeoutNs) {
@@ -109,7 +111,7 @@ public final class NodeLiveness {
         return true;
     }
 
-    /** Returns whether the peer waits for an answer to a frame, and notes that it gets it. */
+    /** Returns whether a response to the peer is pending, and clears the flag. */
     @HotPath
     public boolean takeAnswerOwed(int i) {
         boolean owed = answerOwed[i];
@@ -117,7 +119,7 @@ public final class NodeLiveness {
         return owed;
     }
 
-    /** Returns whether a peer that relies on us has waited a whole interval for a frame. */
+    /** Returns whether a full interval has elapsed since the last frame was sent to the peer. */
     @HotPath
     public boolean isFrameDue(int i, long nowNs) {
         return sentNs[i] == Long.MIN_VALUE || nowNs - sentNs[i] >= intervalNs;
@@ -129,7 +131,7 @@ public final class NodeLiveness {
         return isFrameDue(i, nowNs + intervalNs / 2);
     }
 
-    /** Notes a frame of heartbeats, perhaps without any, that was sent to a peer. */
+    /** Records that a heartbeat frame, possibly empty, was sent to the peer. */
     @HotPath
     public void frameSent(int i, long nowNs) {
         sentNs[i] = nowNs;

@@ -12,14 +12,17 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A membership as the payload of a CONFIGURATION entry: a GroupConfiguration message, header included. */
+/**
+ * Encodes and decodes the payload of a CONFIGURATION entry, which is a GroupConfiguration message including its
+ * header.
+ */
 public final class ConfigurationCodec {
     private static final int GROUPS = 3;
     private static final int GROUP_HEADER = GroupSizeEncodingDecoder.ENCODED_LENGTH;
 
     private ConfigurationCodec() {}
 
-    /** Returns the bytes of a membership. */
+    /** Encodes a membership into a new buffer. */
     public static DirectBuffer encode(Membership membership) {
         int nodes = membership.incomingCount() + membership.outgoingCount() + membership.learnerCount();
         MutableDirectBuffer buffer = new UnsafeBuffer(
@@ -48,7 +51,7 @@ public final class ConfigurationCodec {
         return buffer;
     }
 
-    /** Returns the membership, or null if the bytes are not one. */
+    /** Decodes a membership, or returns null if the input is malformed. */
     public static @Nullable Membership decode(DirectBuffer buffer, int offset, int length) {
         int fixed = MessageHeaderDecoder.ENCODED_LENGTH;
         if (length < fixed || offset < 0 || length > buffer.capacity() - offset) {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.IntToLongFunction;
 
 /**
- * The members of a group: one set of voters, or two while a change is under way (paper, section 6), and learners.
+ * An immutable Raft configuration: the voters and learners of a group.
  *
- * <p>Immutable. {@code incoming} is the only set of voters outside of a change; {@code outgoing} is the old one during it.
- * A learner may be an outgoing voter: it votes until the change is over.
+ * <p>Normally {@code incoming} is the only voter set. During joint consensus (Raft paper, section 6),
+ * {@code outgoing} contains the old voters. A voter that is being demoted is both a learner and an outgoing voter
+ * until the change completes.
  *
- * <p>A member is <em>bound</em> to a disk once the leader has heard from it: from then on only that disk is the member, and
- * a wiped or replaced one of the same name is not. Binding is an attribute of a member, so memberships that differ in
- * nothing else are equal.
+ * <p>The leader <em>binds</em> each member to its storage id after first contact. From then on, a wiped or replaced
+ * node with the same node id is not accepted as that member. Bindings are ignored by {@code equals}.
  */
 public final class Membership {
     private static final int[] NOBODY = {};
@@ -25,9 +25,7 @@ public final class Membership {
     private final long[] disks;
     private final boolean bound;
 
-    /**
-     * @param disks of the members by ascending node id, 0 for one that is not bound
-     */
+    /** @param disks maps a node id to its storage id, or to 0 if the member is unbound */
     private Membership(int[] incoming, int[] outgoing, int[] learners, IntToLongFunction disks) {
         this.incoming = sorted(incoming);
         this.outgoing = sorted(outgoing);
@@ -40,87 +38,87 @@ public final class Membership {
         this.bound = Arrays.stream(this.disks).noneMatch(disk -> disk == 0);
     }
 
-    /** Returns a membership whose members may be bound to disks. */
+    /** Returns a membership with the given storage id bindings. */
     static Membership of(int[] incoming, int[] outgoing, int[] learners, IntToLongFunction disks) {
         return new Membership(incoming, outgoing, learners, disks);
     }
 
-    /** Returns a membership of voters alone. */
+    /** Returns a membership with the given voters and no learners. */
     public static Membership ofVoters(List<Integer> voters) {
         return of(voters, List.of());
     }
 
     /**
-     * Returns a membership outside of a change.
+     * Returns a non-joint membership.
      *
-     * @throws IllegalArgumentException if a node is named twice or a node id is negative
+     * @throws IllegalArgumentException if a node id is duplicated or negative
      */
     public static Membership of(List<Integer> voters, List<Integer> learners) {
         Membership membership = new Membership(toArray(voters), NOBODY, toArray(learners), nodeId -> 0);
         if (membership.members.length != voters.size() + learners.size()) {
-            throw new IllegalArgumentException("a node is named twice: voters=" + voters + " learners=" + learners);
+            throw new IllegalArgumentException("duplicate node id: voters=" + voters + " learners=" + learners);
         }
         if (membership.members.length > 0 && membership.members[0] < 0) {
-            throw new IllegalArgumentException("a node id must not be negative: " + membership);
+            throw new IllegalArgumentException("node ids must not be negative: " + membership);
         }
         return membership;
     }
 
     /**
-     * Returns what has to be appended to get from here to the target: the target itself if the voters stay the same, else
-     * the joint configuration of both sets of voters. Members that stay keep their disks.
+     * Returns the next configuration on the way to the target: the target itself if the voters are unchanged,
+     * otherwise the joint configuration. Remaining members keep their storage ids.
      */
     public Membership towards(Membership target) {
         int[] outgoingVoters = Arrays.equals(incoming, target.incoming) ? NOBODY : incoming;
         return new Membership(target.incoming, outgoingVoters, target.learners, this::diskId);
     }
 
-    /** Returns the same members, one of them bound to a disk. */
+    /** Returns a copy in which the given member is bound to the storage id. */
     public Membership withDisk(int nodeId, long diskId) {
         return new Membership(incoming, outgoing, learners, id -> id == nodeId ? diskId : diskId(id));
     }
 
-    /** Returns what follows a joint configuration once it is committed. */
+    /** Returns the configuration that follows this joint configuration, without the outgoing voters. */
     public Membership left() {
         return new Membership(incoming, NOBODY, learners, this::diskId);
     }
 
-    /** Returns how many nodes vote in the incoming set. */
+    /** Returns the number of incoming voters. */
     public int incomingCount() {
         return incoming.length;
     }
 
-    /** Returns a voter of the incoming set. */
+    /** Returns the node id of incoming voter {@code i}. */
     public int incoming(int i) {
         return incoming[i];
     }
 
-    /** Returns how many nodes vote in the outgoing set; 0 outside of a change. */
+    /** Returns the number of outgoing voters; 0 unless the configuration is joint. */
     public int outgoingCount() {
         return outgoing.length;
     }
 
-    /** Returns a voter of the outgoing set. */
+    /** Returns the node id of outgoing voter {@code i}. */
     public int outgoing(int i) {
         return outgoing[i];
     }
 
-    /** Returns how many learners there are. */
+    /** Returns the number of learners. */
     public int learnerCount() {
         return learners.length;
     }
 
-    /** Returns a learner. */
+    /** Returns the node id of learner {@code i}. */
     public int learner(int i) {
         return learners[i];
     }
 
-    /** Returns how many nodes receive the log, in whatever capacity. */
+    /** Returns the number of distinct voters and learners. */
     public int memberCount() {
         return members.length;
     }
 
-    /** Returns a member, by ascending node id. */
+    /** Returns the node id of member {@code i}, in ascending order. */
     public int member(int i) {
         return members[i];
     }
@@ -130,12 +128,12 @@ public final class Membership {
         return contains(incoming, nodeId) || contains(outgoing, nodeId);
     }
 
-    /** Returns whether the node votes in the set that remains after a change. */
+    /** Returns whether the node is an incoming voter. */
     public boolean isIncoming(int nodeId) {
         return contains(incoming, nodeId);
     }
 
-    /** Returns whether the node's vote counts in every majority that is needed: during a change, in both sets. */
+    /** Returns whether the node is an incoming voter and, if the configuration is joint, also an outgoing voter. */
     public boolean votesInEverySet(int nodeId) {
         return contains(incoming, nodeId) && (!isJoint() || contains(outgoing, nodeId));
     }
@@ -145,7 +143,7 @@ public final class Membership {
         return contains(members, nodeId);
     }
 
-    /** Returns the one disk that is this member, or 0 if the node is no member or not bound. */
+    /** Returns the member's storage id, or 0 if the node is unbound or not a member. */
     @HotPath
     public long diskId(int nodeId) {
         for (int i = 0; i < members.length; i++) {
@@ -156,13 +154,13 @@ public final class Membership {
         return 0;
     }
 
-    /** Returns whether every member is bound to a disk. */
+    /** Returns whether every member is bound to a storage id. */
     @HotPath
     public boolean isBound() {
         return bound;
     }
 
-    /** Returns whether two majorities are needed. */
+    /** Returns whether this is a joint configuration, which requires two majorities. */
     public boolean isJoint() {
         return outgoing.length > 0;
     }

@@ -5,37 +5,37 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 
 /**
- * The configurations that lie in the log, so that a truncation finds the one that is in force again.
+ * Tracks the configurations in the log, so that truncation can restore an earlier one.
  *
- * <p>A configuration is in force from the moment it is appended, committed or not (thesis, section 4.1). The oldest one
- * known is that of the snapshot, or the first voters.
+ * <p>A configuration takes effect when it is appended, before it is committed (Raft thesis, section 4.1). The history
+ * starts with the snapshot's configuration or the initial voters. Not thread-safe.
  */
 public final class MembershipHistory {
     private record Version(long index, Membership membership) {}
 
     private final ArrayDeque<Version> versions = new ArrayDeque<>();
 
-    /** Begins with what was in force at {@code index}. */
+    /** Creates a history that starts with the configuration in effect at {@code index}. */
     public MembershipHistory(long index, Membership first) {
         versions.push(new Version(index, first));
     }
 
-    /** Returns the configuration in force. */
+    /** Returns the current configuration. */
     public Membership current() {
         return versions.element().membership();
     }
 
-    /** Returns the index of the entry that brought it. */
+    /** Returns the log index of the current configuration. */
     public long currentIndex() {
         return versions.element().index();
     }
 
-    /** A configuration was appended. */
+    /** Records an appended configuration. */
     public void appended(long index, Membership membership) {
         versions.push(new Version(index, membership));
     }
 
-    /** Entries from {@code index} on are gone; returns whether another configuration is in force. */
+    /** Removes the configurations at or after {@code index}, and returns whether the current one changed. */
     public boolean truncatedFrom(long index) {
         boolean changed = false;
         while (versions.size() > 1 && versions.element().index() >= index) {
@@ -45,7 +45,7 @@ public final class MembershipHistory {
         return changed;
     }
 
-    /** Returns what was in force at an index that is not older than the oldest one known. */
+    /** Returns the configuration in effect at {@code index}, or the oldest retained one if the index precedes it. */
     public Membership at(long index) {
         for (Version version : versions) {
             if (version.index() <= index) {
@@ -55,7 +55,7 @@ public final class MembershipHistory {
         return versions.getLast().membership();
     }
 
-    /** Hands over what came into force after one index and up to another, oldest first. */
+    /** Visits the configurations with an index in {@code (after, through]}, oldest first. */
     public void forEachBetween(long after, long through, Consumer<Membership> consumer) {
         Iterator<Version> oldestFirst = versions.descendingIterator();
         while (oldestFirst.hasNext()) {
@@ -66,7 +66,7 @@ public final class MembershipHistory {
         }
     }
 
-    /** Forgets what no truncation can bring back: all versions before the one in force at {@code index}. */
+    /** Discards the configurations older than the one in effect at {@code index}. */
     public void compactedTo(long index) {
         while (versions.size() > 1) {
             Version oldest = versions.removeLast();
@@ -77,7 +77,7 @@ public final class MembershipHistory {
         }
     }
 
-    /** A snapshot replaces the whole log. */
+    /** Resets the history after a snapshot has replaced the entire log. */
     public void reset(long index, Membership membership) {
         versions.clear();
         versions.push(new Version(index, membership));

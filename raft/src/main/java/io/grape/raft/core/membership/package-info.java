@@ -1,5 +1,6 @@
 /**
- * Who votes, who learns. Called by the core on the pipeline's thread; knows nothing of messages, logs or roles.
+ * Raft configurations (voters and learners), their encoding and their history. Called by the core on the pipeline
+ * thread. Does not depend on message handling, logs or roles.
  */
 @NullMarked
 package io.grape.raft.core.membership;

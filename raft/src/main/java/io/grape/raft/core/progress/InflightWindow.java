@@ -3,9 +3,9 @@ package io.grape.raft.core.progress;
 import io.grape.platform.HotPath;
 
 /**
- * Appends sent to one peer and not yet answered, bounded by number and by bytes.
+ * Limits the number and total size of unacknowledged appends to one peer, like {@code Inflights} in etcd/raft.
  *
- * <p>A ring in the order of sending; the last index of each append rises along it.
+ * <p>Appends are kept in a ring buffer in send order, so their last indices are ascending. Not thread-safe.
  */
 public final class InflightWindow {
     private final long[] lastIndices;
@@ -17,8 +17,10 @@ public final class InflightWindow {
     private long bytes;
 
     /**
-     * @param maxAppends appends that fit
-     * @param maxBytes   payload bytes that fit; one append always fits into an empty window
+     * Creates an empty window.
+     *
+     * @param maxAppends maximum number of in-flight appends
+     * @param maxBytes maximum in-flight payload bytes; an empty window accepts one append of any size
      */
     public InflightWindow(int maxAppends, long maxBytes) {
         this.lastIndices = new long[maxAppends];
@@ -27,13 +29,13 @@ public final class InflightWindow {
         this.maxBytes = maxBytes;
     }
 
-    /** Returns whether one more append of so many payload bytes may be sent. */
+    /** Returns whether another append with this payload length may be sent. */
     @HotPath
     public boolean hasRoomFor(int length) {
         return count == 0 || (count < lastIndices.length && bytes + length <= maxBytes);
     }
 
-    /** Notes an append that was sent. */
+    /** Records a sent append. */
     @HotPath
     public void add(long lastIndex, int length, long nowNs) {
         int slot = (head + count) % lastIndices.length;
@@ -54,24 +56,24 @@ public final class InflightWindow {
         }
     }
 
-    /** Forgets all. */
+    /** Removes all appends. */
     public void clear() {
         head = 0;
         count = 0;
         bytes = 0;
     }
 
-    /** Returns how many appends are unanswered. */
+    /** Returns the number of in-flight appends. */
     public int count() {
         return count;
     }
 
-    /** Returns the payload bytes that are unanswered. */
+    /** Returns the number of in-flight payload bytes. */
     public long bytes() {
         return bytes;
     }
 
-    /** Returns when the oldest unanswered append was sent. There must be one. */
+    /** Returns the send time of the oldest in-flight append. The window must not be empty. */
     public long oldestSentNs() {
         return sentNs[head];
     }

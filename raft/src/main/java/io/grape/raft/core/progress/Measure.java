@@ -1,13 +1,13 @@
 package io.grape.raft.core.progress;
 
-/** What of a peer's progress is put before a quorum. */
+/** Selects the {@link Progress} field over which a quorum value is computed. */
 public enum Measure {
-    /** Durable log. */
+    /** The match index. */
     MATCH,
-    /** Time of the last answer. */
+    /** The time of the last response. */
     CONTACT,
-    /** Time at which the latest answered request was sent, of a peer that backs leases. */
+    /** The send time of the latest acknowledged request, if the peer supports the lease. */
     LEASE,
-    /** Confirmed round of reads. */
+    /** The latest acknowledged ReadIndex round. */
     READ
 }

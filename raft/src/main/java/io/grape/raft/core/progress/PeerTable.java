@@ -5,7 +5,10 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.quorum.Quorum;
 import org.jspecify.annotations.Nullable;
 
-/** The progress of every other member, and what their quorums have reached. */
+/**
+ * Tracks the current membership and the {@link Progress} of each peer, and computes quorum values over them. Not
+ * thread-safe.
+ */
 public final class PeerTable {
     private final int selfNodeId;
     private final int maxInflightAppends;
@@ -15,10 +18,12 @@ public final class PeerTable {
     private long[] scratch = {};
 
     /**
-     * @param selfNodeId         this node, which has no progress of its own
-     * @param membership         the members
-     * @param maxInflightAppends window of each peer, in appends
-     * @param maxInflightBytes   window of each peer, in payload bytes
+     * Creates a tracker.
+     *
+     * @param selfNodeId local node id, for which no progress is kept
+     * @param membership initial membership
+     * @param maxInflightAppends maximum in-flight appends per peer
+     * @param maxInflightBytes maximum in-flight payload bytes per peer
      */
     public PeerTable(int selfNodeId, Membership membership, int maxInflightAppends, long maxInflightBytes) {
         this.selfNodeId = selfNodeId;
@@ -43,23 +48,26 @@ public final class PeerTable {
         scratch = new long[membership.memberCount()];
     }
 
-    /** Goes over to other members; what is known of those that stay is kept. */
+    /** Switches to a new membership, keeping the progress of the remaining peers. */
     public void change(Membership newMembership) {
         membership = newMembership;
         rebuild();
     }
 
-    /** Returns how many peers there are. */
+    /** Returns the number of peers. */
     public int count() {
         return peers.length;
     }
 
-    /** Returns a peer, by ascending node id. */
+    /** Returns the progress of peer {@code i}, in ascending order of node id. */
     public Progress peer(int i) {
         return peers[i];
     }
 
-    /** Returns the oldest snapshot that a peer is being sent which was heard since; {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * Returns the index of the oldest snapshot being sent to a peer that responded after the given time, or
+     * {@link Long#MAX_VALUE} if there is none.
+     */
     public long oldestSnapshotIndex(long heardSinceNs) {
         long oldest = Long.MAX_VALUE;
         for (Progress peer : peers) {
@@ -70,12 +78,12 @@ public final class PeerTable {
         return oldest;
     }
 
-    /** Returns the members. */
+    /** Returns the current membership. */
     public Membership membership() {
         return membership;
     }
 
-    /** Returns a peer by node id, or null if it is none. */
+    /** Returns the node's progress, or null if it is not a peer. */
     @HotPath
     public @Nullable Progress find(int nodeId) {
         for (Progress peer : peers) {
@@ -87,9 +95,9 @@ public final class PeerTable {
     }
 
     /**
-     * Returns what a majority of every set of voters has reached.
+     * Returns the highest value that a majority of each voter set has reached.
      *
-     * @param selfValue what this node has reached; counts only where it votes
+     * @param selfValue the local node's value, counted only in sets where it is a voter
      */
     @HotPath
     public long reached(Measure measure, long selfValue) {

@@ -3,11 +3,13 @@ package io.grape.raft.core.progress;
 import io.grape.platform.HotPath;
 
 /**
- * What a leader knows of one peer's log, for one term.
+ * The leader's view of one peer's replication progress in the current term.
  *
- * <p>Always {@code 0 <= match < next}. Within a term and an incarnation of the peer {@code match} never falls; {@code next}
- * falls only to {@code match + 1} or to a conflict hint above it. A conflict counts only if it answers a request sent since
- * the last such fall, so reordered answers cannot move anything back.
+ * <p>Invariant: {@code 0 <= match < next}. Within one term and peer incarnation, {@code match} never decreases, and
+ * {@code next} decreases only to {@code match + 1} or to a higher conflict hint. Rejections of requests sent before
+ * the last decrease are ignored, so reordered responses cannot undo progress.
+ *
+ * <p>Not thread-safe.
  */
 public final class Progress {
     private final int nodeId;
@@ -38,21 +40,23 @@ public final class Progress {
     private long snapshotOffset;
 
     /**
-     * @param nodeId     the peer
-     * @param maxAppends window, in appends
-     * @param maxBytes   window, in payload bytes
+     * Creates the progress for a peer.
+     *
+     * @param nodeId the peer's node id
+     * @param maxAppends maximum number of in-flight appends
+     * @param maxBytes maximum in-flight payload bytes
      */
     public Progress(int nodeId, int maxAppends, long maxBytes) {
         this.nodeId = nodeId;
         this.inflight = new InflightWindow(maxAppends, maxBytes);
     }
 
-    /** The peer said that it lost what it acknowledged: nothing is to be expected of it. */
+    /** Disables the lost-entry check, after the peer has reported that it may have lost acknowledged entries. */
     public void forgive() {
         ackedBefore = 0;
     }
 
-    /** Begins a term: nothing is known but the leader's own last index. */
+    /** Resets the progress for a new term, and starts probing after the leader's last index. */
     public void reset(long lastIndex, long assumedRoundTripNs, long nowNs) {
         roundTrip.reset(assumedRoundTripNs);
         slowStart.reset();
@@ -68,7 +72,7 @@ public final class Progress {
         probe(next);
     }
 
-    /** Falls back to one append at a time, from {@code newNext} but never at or below match. */
+    /** Enters the probe state at {@code newNext} or {@code match + 1}, whichever is higher. */
     public void probe(long newNext) {
         state = ProgressState.PROBE;
         next = Math.max(match + 1, newNext);
@@ -78,7 +82,7 @@ public final class Progress {
         firstRequestId = roundTrip.lastRequestId() + 1;
     }
 
-    /** The entries that the peer needs are gone from the log: it gets a snapshot, chunk by chunk. */
+    /** Enters the snapshot state, because the entries that the peer needs have been compacted. */
     public void streamSnapshot(long index) {
         state = ProgressState.SNAPSHOT;
         snapshotIndex = index;
@@ -88,7 +92,7 @@ public final class Progress {
         probesUnanswered = 0;
     }
 
-    /** Notes a chunk of so many bytes that was sent, and returns its request id. */
+    /** Records a sent snapshot chunk and returns its request id. */
     public long sentChunk(int bytes, long nowNs) {
         long requestId = sentEmpty(nowNs);
         if (bytes > 0) {
@@ -98,8 +102,8 @@ public final class Progress {
     }
 
     /**
-     * The peer holds this much of the snapshot; the next chunk begins there. An answer to what was sent before the last bytes knows nothing of
-     * them, and does not count.
+     * Records the snapshot offset that the peer expects next. Responses to requests that precede the last non-empty
+     * chunk are stale and ignored.
      */
     public void chunkStored(long requestId, long index, long nextOffset) {
         if (state == ProgressState.SNAPSHOT && index == snapshotIndex && requestId >= firstRequestId) {
@@ -109,7 +113,10 @@ public final class Progress {
         }
     }
 
-    /** The peer's state is durable up to {@code index}: entries follow again. Returns whether match rose. */
+    /**
+     * Records that the peer's state is durable up to {@code index} and resumes log replication. Returns whether the
+     * match index advanced.
+     */
     public boolean snapshotInstalled(long index) {
         boolean rose = index > match;
         match = Math.max(match, index);
@@ -124,8 +131,8 @@ public final class Progress {
     }
 
     /**
-     * Notes the life that the peer's messages come from. A newer life has to show again what it holds, since its disk may
-     * have lost what an earlier one acknowledged.
+     * Records the peer's storage id and incarnation. If either changed, resets the match index and probes again,
+     * because the peer may have lost acknowledged entries.
      */
     @HotPath
     public void livesAs(long messageDiskId, long messageIncarnation) {
@@ -148,15 +155,15 @@ public final class Progress {
     }
 
     /**
-     * Returns what an earlier life of the peer acknowledged in this term and this one has not shown yet; 0 for nothing. The
-     * first probe of the new life asks for that very entry, so a conflict that stands means that the peer lost it.
+     * Returns the index that an earlier incarnation of the peer acknowledged in this term, or 0 if there is none left
+     * to verify. The first probe after a restart checks this entry, so a rejection means that the peer lost it.
      */
     @HotPath
     public long ackedBefore() {
         return ackedBefore;
     }
 
-    /** Notes an append with entries and returns its request id. */
+    /** Records a sent non-empty append and returns its request id. */
     @HotPath
     public long sentEntries(long lastIndex, int bytes, long nowNs) {
         if (state == ProgressState.REPLICATE) {
@@ -171,13 +178,13 @@ public final class Progress {
         return roundTrip.sent(nowNs);
     }
 
-    /** Notes that an append without entries asks for answers that are due. */
+    /** Restarts the retransmit timer when an empty append is sent to check on overdue responses. */
     @HotPath
     public void asked(long nowNs) {
         lastAppendNs = nowNs;
     }
 
-    /** Notes an append without entries and returns its request id. */
+    /** Records a sent request without entries and returns its request id. */
     @HotPath
     public long sentEmpty(long nowNs) {
         if (state != ProgressState.REPLICATE) {
@@ -191,9 +198,9 @@ public final class Progress {
     }
 
     /**
-     * The peer holds, durably, the leader's log up to {@code matchIndex}.
+     * Records that the peer has durably replicated the log up to {@code matchIndex}.
      *
-     * @return whether match rose
+     * @return whether the match index advanced
      */
     @HotPath
     public boolean accepted(long requestId, long matchIndex) {
@@ -215,15 +222,15 @@ public final class Progress {
     }
 
     /**
-     * Returns whether a conflict answers a request that still stands. If it does the caller gives the new next index to
-     * {@link #probe}.
+     * Returns whether a rejection refers to a request that has not been superseded. If so, the caller passes the new
+     * next index to {@link #probe}.
      */
     @HotPath
     public boolean conflictStands(long requestId) {
         return requestId >= firstRequestId && requestId <= roundTrip.lastRequestId() && state != ProgressState.SNAPSHOT;
     }
 
-    /** Notes any answer of this term; returns when its request was sent, or {@link RoundTrip#UNKNOWN}. */
+    /** Records any response in the current term. Returns the request's send time, or {@link RoundTrip#UNKNOWN}. */
     @HotPath
     public long answered(long requestId, long readId, long nowNs) {
         lastContactNs = nowNs;
@@ -233,74 +240,74 @@ public final class Progress {
         return sentNs;
     }
 
-    /** Notes whether the peer's version knows heartbeats in frames; until it is noted the peer gets appends. */
+    /** Sets whether the peer supports coalesced heartbeats. Until this is set, heartbeats are sent as empty appends. */
     @HotPath
     public void takesFrames(boolean knowsFrames) {
         takesFrames = knowsFrames;
     }
 
-    /** Returns whether heartbeats to the peer may go in frames. */
+    /** Returns whether the peer supports coalesced heartbeats. */
     public boolean takesFrames() {
         return takesFrames;
     }
 
-    /** Notes whether this life of the peer promises to wait as long as the leader's lease assumes. */
+    /** Sets whether the peer's current incarnation withholds votes for as long as the leader's lease requires. */
     @HotPath
     public void backsLease(boolean promisesEnough) {
         backsLease = promisesEnough;
     }
 
-    /** Notes that a request asks the peer to rest; it stands until {@link #forgetRest}. */
+    /** Records a hibernation request, which stays valid until {@link #forgetRest}. */
     @HotPath
     public void askedToRest(long requestId) {
         restRequestId = Math.min(restRequestId, requestId);
     }
 
-    /** Takes the peer's word that it rests; returns whether it answers a request that stands. */
+    /** Handles a hibernation acknowledgement, and returns whether the peer has acknowledged a valid request. */
     @HotPath
     public boolean answersRest(long requestId) {
         resting = resting || (requestId >= restRequestId && requestId <= roundTrip.lastRequestId());
         return resting;
     }
 
-    /** Returns whether the peer rests, as it was asked to. */
+    /** Returns whether the peer has acknowledged hibernation. */
     public boolean isResting() {
         return resting;
     }
 
-    /** What the peer was asked does not hold any more. */
+    /** Cancels any hibernation request and marks the peer as awake. */
     public void forgetRest() {
         resting = false;
         restRequestId = Long.MAX_VALUE;
     }
 
-    /** Notes that the peer counts as heard, for the sake of a leader that let it rest. */
+    /** Advances the last contact time without a response, to discount hibernation or a process pause. */
     public void contacted(long nowNs) {
         lastContactNs = Math.max(lastContactNs, nowNs);
     }
 
-    /** Notes the commit index that the peer was last told. */
+    /** Records the commit index sent to the peer. */
     public void commitSent(long commitIndex) {
         commitSent = Math.max(commitSent, commitIndex);
     }
 
-    /** Notes whether the peer said that clients would have to wait for it if it led. */
+    /** Sets whether the peer reported that its state machine is lagging. */
     @HotPath
     public void isBehind(boolean said) {
         behind = said;
     }
 
-    /** Returns whether the peer said so last. */
+    /** Returns whether the peer last reported that its state machine is lagging. */
     public boolean isBehind() {
         return behind;
     }
 
-    /** Returns the peer. */
+    /** Returns the peer's node id. */
     public int nodeId() {
         return nodeId;
     }
 
-    /** Returns how the leader writes to the peer. */
+    /** Returns the replication state. */
     public ProgressState state() {
         return state;
     }
@@ -315,23 +322,23 @@ public final class Progress {
         return next;
     }
 
-    /** Returns the unanswered appends. */
+    /** Returns the window of in-flight appends. */
     public InflightWindow inflight() {
         return inflight;
     }
 
-    /** Returns what holds entries back while the peer is a learner that catches up. */
+    /** Returns the rate limiter that applies while the peer catches up as a learner. */
     @HotPath
     public SlowStart slowStart() {
         return slowStart;
     }
 
-    /** Returns whether a probe waits for its answer. */
+    /** Returns whether a probe is awaiting a response. */
     public boolean probeOutstanding() {
         return probeOutstanding;
     }
 
-    /** Returns how many probes in a row were repeated. */
+    /** Returns the number of consecutive probe retries. */
     public int probesUnanswered() {
         return probesUnanswered;
     }
@@ -341,47 +348,50 @@ public final class Progress {
         return roundTrip.lastRequestId();
     }
 
-    /** Returns the smoothed round trip, nanoseconds. */
+    /** Returns the smoothed round-trip time in nanoseconds. */
     public long roundTripNs() {
         return roundTrip.smoothedNs();
     }
 
-    /** Returns when anything was last sent to the peer. */
+    /** Returns the time of the last message sent to the peer. */
     public long lastSentNs() {
         return lastSentNs;
     }
 
-    /** Returns when the peer was last told how far its log should reach, by entries or by a question; heartbeats do not say. */
+    /** Returns the time at which entries or a retransmit probe were last sent. Heartbeats are excluded. */
     public long lastAppendNs() {
         return lastAppendNs;
     }
 
-    /** Returns when the peer last answered in this term. */
+    /** Returns the time of the peer's last response in this term. */
     public long lastContactNs() {
         return lastContactNs;
     }
 
-    /** Returns the highest commit index that the peer was told. */
+    /** Returns the highest commit index sent to the peer. */
     public long commitSent() {
         return commitSent;
     }
 
-    /** Returns the latest confirmation round of reads that the peer answered. */
+    /** Returns the latest ReadIndex round that the peer acknowledged. */
     public long readIdAcked() {
         return readIdAcked;
     }
 
-    /** Returns when the latest request that the peer answered was sent; {@link RoundTrip#UNKNOWN} before the first, or if it backs no lease. */
+    /**
+     * Returns the send time of the latest acknowledged request, or {@link RoundTrip#UNKNOWN} if there is none or the
+     * peer does not support the lease.
+     */
     public long leaseBeginNs() {
         return backsLease ? answeredSentNs : RoundTrip.UNKNOWN;
     }
 
-    /** Returns the last index of the snapshot being streamed; meaningful in {@link ProgressState#SNAPSHOT}. */
+    /** Returns the index of the snapshot being sent. Valid only in {@link ProgressState#SNAPSHOT}. */
     public long snapshotIndex() {
         return snapshotIndex;
     }
 
-    /** Returns where the next chunk begins. */
+    /** Returns the offset of the next snapshot chunk. */
     public long snapshotOffset() {
         return snapshotOffset;
     }

@@ -1,11 +1,11 @@
 package io.grape.raft.core.progress;
 
-/** How a leader writes to a peer. */
+/** The mode in which the leader replicates to a peer, as in etcd/raft. */
 public enum ProgressState {
-    /** One append at a time, until the logs are known to meet. */
+    /** The leader sends one append at a time until it finds where the logs match. */
     PROBE,
-    /** A window of appends, sent ahead of their answers. */
+    /** The leader pipelines appends up to the in-flight limit. */
     REPLICATE,
-    /** The entries that the peer needs are no longer in the log. */
+    /** The leader sends a snapshot, because the entries that the peer needs have been compacted. */
     SNAPSHOT
 }

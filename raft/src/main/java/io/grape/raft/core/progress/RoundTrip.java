@@ -3,13 +3,13 @@ package io.grape.raft.core.progress;
 import io.grape.platform.HotPath;
 
 /**
- * When each recent request to a peer was sent, and how long answers take.
+ * Records the send times of recent requests to a peer and estimates the round-trip time.
  *
- * <p>Every transmission has its own request id, so a sample is never ambiguous (Karn and Partridge 1987). Smoothing as in
- * RFC 6298: one eighth of each sample.
+ * <p>Every transmission has its own request id, so samples are never ambiguous (Karn and Partridge 1987). Samples are
+ * smoothed with a gain of 1/8, as in RFC 6298. Not thread-safe.
  */
 public final class RoundTrip {
-    /** The time of a request that is too old to be remembered. */
+    /** Send time of a request that is not in the history. */
     public static final long UNKNOWN = Long.MIN_VALUE;
 
     private static final int REMEMBERED = 256;
@@ -18,13 +18,13 @@ public final class RoundTrip {
     private long lastRequestId;
     private long smoothedNs;
 
-    /** Forgets all requests and assumes a round trip. */
+    /** Clears the history and sets the initial estimate. */
     public void reset(long assumedNs) {
         lastRequestId = 0;
         smoothedNs = assumedNs;
     }
 
-    /** Returns the id of a request that is being sent. Ids begin at 1. */
+    /** Records a request's send time and returns its id. Ids start at 1. */
     @HotPath
     public long sent(long nowNs) {
         lastRequestId++;
@@ -32,7 +32,7 @@ public final class RoundTrip {
         return lastRequestId;
     }
 
-    /** Takes a sample and returns when the request was sent, or {@link #UNKNOWN}. */
+    /** Updates the estimate and returns the request's send time, or {@link #UNKNOWN}. */
     @HotPath
     public long answered(long requestId, long nowNs) {
         if (requestId <= 0 || requestId > lastRequestId || requestId <= lastRequestId - REMEMBERED) {
@@ -48,7 +48,7 @@ public final class RoundTrip {
         return lastRequestId;
     }
 
-    /** Returns the smoothed round trip, nanoseconds. */
+    /** Returns the smoothed round-trip time in nanoseconds. */
     public long smoothedNs() {
         return smoothedNs;
     }

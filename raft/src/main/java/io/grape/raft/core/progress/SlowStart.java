@@ -3,40 +3,41 @@ package io.grape.raft.core.progress;
 import io.grape.platform.HotPath;
 
 /**
- * How fast a learner is sent the log that it lacks while its group has clients: slowly at first, and twice as fast every few seconds, after the slow start
- * of TCP (RFC 5681, section 3.1).
+ * A token bucket that limits a learner's catch-up rate while the group is serving clients. The rate doubles every few
+ * seconds, similar to TCP slow start (RFC 5681, section 3.1).
  *
- * <p>Nobody waits for a learner, but the stream, the journal and the apply thread that take its entries are those of every group of its node. What is written meanwhile
- * comes on top of the rate, {@value #WRITTEN_FACTOR} times over, so a learner gains on any load from the beginning. It is over, for the term, once the learner was sent everything, the group has had no request for a second,
- * or the rate is no limit any more.
+ * <p>Commits do not wait for a learner, but it shares its node's stream, journal and apply thread with other groups.
+ * New writes add {@value #WRITTEN_FACTOR} times their size to the budget, so the learner catches up under any write
+ * load. Throttling ends for the term once all entries have been sent, the group has been idle for a second, or the
+ * maximum rate is reached.
  *
- * <p>Thread: the group's pipeline. Allocates nothing.
+ * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 public final class SlowStart {
     private static final long NS_PER_S = 1_000_000_000;
 
-    /** What may go at once; an append that is longer than what is left of it leaves a debt. */
+    /** Capacity of the token bucket. An append larger than the remaining budget makes the balance negative. */
     public static final int BURST_BYTES = 64 * 1024;
 
-    /** From which on an append takes no further entry. */
+    /** Size at which no more entries are added to an append. */
     public static final int APPEND_BYTES = 16 * 1024;
 
-    /** Counted for each entry beside its payload: a short one may be a command that takes as long to apply as a point does. */
+    /** Cost of an entry in addition to its payload, because a small command can take as long to apply as a point. */
     public static final int ENTRY_BYTES = 512;
 
-    /** The rate at the beginning. */
+    /** The initial rate. */
     public static final long FIRST_BYTES_PER_S = 256 * 1024;
 
-    /** After which it is twice as high. */
+    /** The interval at which the rate doubles. */
     public static final long DOUBLING_NS = 5 * NS_PER_S;
 
-    /** So many make it 64 MiB a second. */
+    /** Number of doublings after which throttling ends, when the rate would reach 64 MiB/s. */
     public static final int DOUBLINGS = 8;
 
-    /** So many times what clients write may be sent besides. */
+    /** Extra budget granted for each byte that clients write. */
     public static final int WRITTEN_FACTOR = 4;
 
-    /** A group without a write or a linearizable read for so long has no clients to spare. */
+    /** Time without writes or linearizable reads after which throttling ends. */
     public static final long QUIET_NS = NS_PER_S;
 
     private enum Phase {
@@ -53,17 +54,17 @@ public final class SlowStart {
     private long seenReads;
     private long requestedNs;
 
-    /** A term begins. */
+    /** Resets the limiter for a new term. */
     void reset() {
         phase = Phase.AHEAD;
     }
 
     /**
-     * Lets time pass; the first call begins it.
+     * Refills the budget. The first call starts throttling.
      *
-     * @param lastIndex    of the leader's log
-     * @param writtenBytes payload of its entries behind {@link #seenIndex}
-     * @param reads        any number that changes when the group takes a read
+     * @param lastIndex last index of the leader's log
+     * @param writtenBytes payload bytes of the entries after {@link #seenIndex}
+     * @param reads any value that changes when the group receives a read
      */
     @HotPath
     public void look(long lastIndex, long writtenBytes, long reads, long nowNs) {
@@ -85,7 +86,7 @@ public final class SlowStart {
             return;
         }
         long earned = (FIRST_BYTES_PER_S << doublings) * (nowNs - filledNs) / NS_PER_S;
-        // Looks may be closer to each other than a byte takes.
+        // Keep the refill time until at least one byte has accrued, or frequent updates would never add any.
         if (earned > 0) {
             bytes = Math.min(BURST_BYTES, bytes + earned);
             filledNs = nowNs;
@@ -93,25 +94,28 @@ public final class SlowStart {
         bytes += WRITTEN_FACTOR * written;
     }
 
-    /** Returns the leader's last index at the last look, while it is under way. */
+    /** Returns the leader's last index at the last update. Valid only while throttling is active. */
     @HotPath
     public long seenIndex() {
         return seenIndex;
     }
 
-    /** Returns whether an append may go now. */
+    /** Returns whether an append may be sent now. */
     @HotPath
     public boolean admits() {
         return phase != Phase.UNDER_WAY || bytes > 0;
     }
 
-    /** Returns whether an append of so many entries and payload bytes may have another entry; a probe before the beginning is short too. */
+    /**
+     * Returns whether another entry may be added to an append of the given size. Also limits probes sent before
+     * throttling starts.
+     */
     @HotPath
     public boolean admitsMore(int entries, int payloadBytes) {
         return phase == Phase.OVER || cost(entries, payloadBytes) < APPEND_BYTES;
     }
 
-    /** Notes an append. */
+    /** Deducts a sent append from the budget. */
     @HotPath
     void sent(int entries, int payloadBytes) {
         if (phase == Phase.UNDER_WAY) {
@@ -124,19 +128,19 @@ public final class SlowStart {
         return entries * ENTRY_BYTES + payloadBytes;
     }
 
-    /** Nothing is held back from now on. */
+    /** Ends throttling for this term. */
     @HotPath
     public void end() {
         phase = Phase.OVER;
     }
 
-    /** Returns whether it has ended. */
+    /** Returns whether throttling has ended. */
     @HotPath
     public boolean isOver() {
         return phase == Phase.OVER;
     }
 
-    /** Returns whether entries are being held back. */
+    /** Returns whether throttling is active. */
     @HotPath
     public boolean isUnderWay() {
         return phase == Phase.UNDER_WAY;

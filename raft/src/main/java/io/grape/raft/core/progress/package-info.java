@@ -1,6 +1,6 @@
 /**
- * What a leader knows of each peer: match and next index, the in-flight window, round trips. Called by the core on the
- * pipeline's thread; knows nothing of messages, logs or roles.
+ * The leader's per-peer replication state: match and next index, in-flight window and round-trip time. Called by the
+ * core on the pipeline thread. Does not depend on messages, logs or roles.
  */
 @NullMarked
 package io.grape.raft.core.progress;

@@ -3,15 +3,15 @@ package io.grape.raft.core.quorum;
 import io.grape.platform.HotPath;
 
 /**
- * Majorities. Paper, section 5.3; joint majorities: section 6.
+ * Majority quorum arithmetic (Raft paper, section 5.3; for joint consensus, section 6).
  *
- * <p>An empty set of voters agrees to everything, so that a joint decision is the minimum of two halves of which one may be
+ * <p>An empty voter set imposes no constraint, so a joint result is always the minimum over both sets, even if one is
  * empty.
  */
 public final class Quorum {
     private Quorum() {}
 
-    /** Returns the least number of {@code voters} that is more than half. */
+    /** Returns the size of a majority of {@code voters}. */
     public static int majority(int voters) {
         return voters / 2 + 1;
     }

@@ -2,14 +2,14 @@ package io.grape.raft.core.quorum;
 
 /** State of an election. */
 public enum VoteResult {
-    /** Neither side has a majority. */
+    /** The election is undecided. */
     PENDING,
-    /** A majority of every set of voters granted. */
+    /** A majority of every voter set granted the vote. */
     WON,
     /** Some set of voters can no longer reach a majority. */
     LOST;
 
-    /** Returns the outcome of one set of voters; an empty one is won. */
+    /** Returns the result for one voter set. An empty set counts as won. */
     public static VoteResult of(int granted, int refused, int voters) {
         if (voters == 0 || granted >= Quorum.majority(voters)) {
             return WON;
@@ -17,7 +17,7 @@ public enum VoteResult {
         return voters - refused < Quorum.majority(voters) ? LOST : PENDING;
     }
 
-    /** Returns the outcome that needs both halves of a joint configuration. */
+    /** Combines the results for the two voter sets of a joint configuration. */
     public VoteResult and(VoteResult other) {
         if (this == LOST || other == LOST) {
             return LOST;

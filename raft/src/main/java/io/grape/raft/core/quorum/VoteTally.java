@@ -3,7 +3,10 @@ package io.grape.raft.core.quorum;
 import io.grape.raft.core.membership.Membership;
 import java.util.Arrays;
 
-/** Votes of one election. A voter's first answer counts; answers of others than voters do not. */
+/**
+ * Counts the votes in one election. Only the first response from each voter counts, and non-voters are ignored. Not
+ * thread-safe.
+ */
 public final class VoteTally {
     private static final byte UNHEARD = 0;
     private static final byte GRANTED = 1;
@@ -15,7 +18,7 @@ public final class VoteTally {
     /** Creates a tally without voters. */
     public VoteTally() {}
 
-    /** Begins an election among the voters of a membership. */
+    /** Clears the tally for a new election with the given membership. */
     public void begin(Membership membership) {
         if (nodes.length != membership.memberCount()) {
             nodes = new int[membership.memberCount()];
@@ -27,7 +30,7 @@ public final class VoteTally {
         Arrays.fill(answers, UNHEARD);
     }
 
-    /** Notes an answer. */
+    /** Records a granted or rejected vote. */
     public void answer(int nodeId, boolean granted) {
         for (int i = 0; i < nodes.length; i++) {
             if (nodes[i] == nodeId && answers[i] == UNHEARD) {

@@ -1,6 +1,6 @@
 /**
- * Majority arithmetic for one or two (joint) sets of voters. Pure functions over longs; called by the core on the
- * pipeline's thread; knows nothing of messages, logs or roles.
+ * Quorum arithmetic and vote counting for simple and joint configurations. Called by the core on the pipeline thread.
+ * Does not depend on messages, logs or roles.
  */
 @NullMarked
 package io.grape.raft.core.quorum;

@@ -3,14 +3,15 @@ package io.grape.raft.core.read;
 import io.grape.platform.HotPath;
 
 /**
- * Reads that wait, in order: first for the leader's first commit of its term, then for a round of answers that proves
- * that it still led after the read came in. Paper, section 8; thesis, section 6.4.
+ * A FIFO queue of pending ReadIndex requests (Raft paper, section 8; thesis, section 6.4). A read waits for the
+ * leader's first commit in its term, and for a heartbeat round that confirms leadership after the read arrived. All
+ * reads that arrive between two rounds share the next one.
  *
- * <p>A bounded ring that grows to its bound when so many wait: most of a thousand groups never have more than a few reads at
- * once. All reads that come in between two rounds share one.
+ * <p>The ring buffer starts small and grows up to its capacity, because most groups have few concurrent reads. Not
+ * thread-safe.
  */
 public final class ReadQueue {
-    /** The read may not be given an index yet. */
+    /** Placeholder index for a read that arrived before the leader's first commit in its term. */
     public static final long HELD = -1;
 
     private static final int INITIAL_CAPACITY = 16;
@@ -23,7 +24,11 @@ public final class ReadQueue {
     private int count;
     private long currentRound;
 
-    /** @param capacity reads that fit */
+    /**
+     * Creates an empty queue.
+     *
+     * @param capacity maximum number of pending reads
+     */
     public ReadQueue(int capacity) {
         this.capacity = capacity;
         int initial = Math.min(capacity, INITIAL_CAPACITY);
@@ -33,9 +38,9 @@ public final class ReadQueue {
     }
 
     /**
-     * Adds a read to the round that has yet to begin.
+     * Adds a read to the next round.
      *
-     * @param index commit index when the read came in, or {@link #HELD}
+     * @param index commit index when the read arrived, or {@link #HELD}
      * @return false if the queue is full
      */
     @HotPath
@@ -62,7 +67,7 @@ public final class ReadQueue {
         head = 0;
     }
 
-    /** Copies a full ring, the oldest first. */
+    /** Copies a full ring buffer into a new array, oldest element first. */
     private long[] unrolled(long[] ring, int length) {
         long[] copy = new long[length];
         System.arraycopy(ring, head, copy, 0, ring.length - head);
@@ -70,7 +75,7 @@ public final class ReadQueue {
         return copy;
     }
 
-    /** Gives held reads their index: the term's first commit has happened. */
+    /** Assigns the commit index to reads that were waiting for the first commit of the term. */
     public void release(long commitIndex) {
         for (int i = 0; i < count; i++) {
             int slot = (head + i) % tokens.length;
@@ -80,7 +85,7 @@ public final class ReadQueue {
         }
     }
 
-    /** Begins a round if a read waits for one; returns whether it did. */
+    /** Starts a new round if any read is waiting for one, and returns whether it did. */
     @HotPath
     public boolean beginRound() {
         if (count == 0 || rounds[(head + count - 1) % tokens.length] <= currentRound) {
@@ -90,7 +95,7 @@ public final class ReadQueue {
         return true;
     }
 
-    /** Returns the id of the latest round; goes into every append. */
+    /** Returns the id of the latest round, which is sent in every append and heartbeat. */
     public long currentRound() {
         return currentRound;
     }
@@ -101,7 +106,7 @@ public final class ReadQueue {
         return count > 0 && indices[head] != HELD && rounds[head] <= confirmedRound;
     }
 
-    /** Returns how many reads wait. */
+    /** Returns the number of pending reads. */
     public int count() {
         return count;
     }
@@ -123,7 +128,7 @@ public final class ReadQueue {
         count--;
     }
 
-    /** Begins a term: rounds count from nothing again. The queue must be empty. */
+    /** Resets the round counter for a new term. The queue must be empty. */
     public void reset() {
         head = 0;
         count = 0;

@@ -1,5 +1,5 @@
 /**
- * Linearizable reads that wait for a confirmation round. Called by the core on the pipeline's thread; knows nothing of
+ * Pending linearizable reads of the ReadIndex protocol. Called by the core on the pipeline thread. Does not depend on
  * messages, logs or roles.
  */
 @NullMarked

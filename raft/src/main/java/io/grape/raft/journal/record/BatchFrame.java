@@ -22,10 +22,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The batch being staged: records side by side in one off-heap buffer, with room before and after for the frame.
+ * The batch being staged: contiguous records in one off-heap buffer, with space reserved for the frame header and
+ * trailer.
  *
- * <p>Thread: the pipeline's. Staging and sealing allocate nothing. The checksums are computed when the frame is sealed,
- * because only then it is known which segment, and so which salt, it goes to; sealing again is allowed. It reads each byte once.
+ * <p>Checksums are computed when the frame is sealed, because the salt depends on the target segment. Sealing reads
+ * each byte once and may be repeated. Confined to the pipeline thread. Staging and sealing do not allocate.
  */
 public final class BatchFrame {
     private static final int MOST_PADDING_BYTES = 4096;
@@ -40,19 +41,19 @@ public final class BatchFrame {
     private int records;
 
     /**
-     * @param capacityBytes the longest frame, header and trailer included
-     * @param opening       random number of this opening of the journal
+     * @param capacityBytes maximum frame size, including header and trailer
+     * @param opening random id chosen when the journal was opened
      */
     public BatchFrame(int capacityBytes, int opening) {
         this.opening = opening;
-        // The trailer's room is part of the capacity, so that sealing never fails.
+        // The capacity includes the trailer, so sealing cannot fail.
         this.bytes = ByteBuffer.allocateDirect(align(capacityBytes) + MOST_PADDING_BYTES)
                 .order(LITTLE_ENDIAN);
         this.buffer = new UnsafeBuffer(bytes, 0, align(capacityBytes));
         this.withPadding = new UnsafeBuffer(bytes);
     }
 
-    /** Returns the buffer that staged records lie in. */
+    /** Returns the buffer that contains the staged records. */
     public DirectBuffer buffer() {
         return buffer;
     }
@@ -62,13 +63,13 @@ public final class BatchFrame {
         return records;
     }
 
-    /** Returns the bytes of the frame if it were sealed now. */
+    /** Returns the length the frame would have if sealed now. */
     @HotPath
     public int frameLength() {
         return limit + BATCH_TRAILER_LENGTH;
     }
 
-    /** Returns the bytes that further records may take, padding included. */
+    /** Returns the bytes available for further records, including their padding. */
     @HotPath
     public int remaining() {
         return buffer.capacity() - frameLength();
@@ -88,10 +89,11 @@ public final class BatchFrame {
     }
 
     /**
-     * Stages a record whose payload the caller sets with {@link #putInt} and {@link #putLong}; until then it is undefined.
+     * Stages a record with an uninitialized payload, which the caller fills with {@link #putInt} and
+     * {@link #putLong}.
      *
-     * @param types        {@link RecordDescriptor#types}
-     * @param recordLength bytes of header and payload
+     * @param types {@link RecordDescriptor#types}
+     * @param recordLength length of header and payload
      * @return offset of the record in {@link #buffer()}
      */
     @HotPath
@@ -99,7 +101,7 @@ public final class BatchFrame {
         int record = limit;
         int end = record + align(recordLength);
         if (end > record + recordLength) {
-            // No checksum covers the padding: readers want zeros, and it must not carry bytes of an earlier batch.
+            // Padding is not checksummed, so readers require it to be zero. Clear any bytes left by an earlier batch.
             buffer.putLong(end - Long.BYTES, 0L, LITTLE_ENDIAN);
         }
         RecordDescriptor.putHeader(buffer, record, recordLength, types, groupId, term, index);
@@ -121,13 +123,14 @@ public final class BatchFrame {
     }
 
     /**
-     * Completes the frame: header, checksum of every record, trailer.
+     * Writes the frame header, the record checksums and the trailer.
      *
-     * @param ordinal        number of the batch in the journal
-     * @param salt           generation of the segment that it goes to
-     * @param acknowledged   {@link RecordDescriptor#ACKNOWLEDGED_ON_FORCE} or {@link RecordDescriptor#ACKNOWLEDGED_ON_WRITE}
-     * @param forcedPosition every byte before this journal position is forced
-     * @return the frame, from position to limit; valid until the next call on this object
+     * @param ordinal sequence number of the batch in the journal
+     * @param salt salt of the target segment
+     * @param acknowledged {@link RecordDescriptor#ACKNOWLEDGED_ON_FORCE} or
+     *     {@link RecordDescriptor#ACKNOWLEDGED_ON_WRITE}
+     * @param forcedPosition journal position before which every byte is synced
+     * @return the frame, between position and limit; valid until the next call on this object
      */
     @HotPath
     public ByteBuffer seal(long ordinal, int salt, int acknowledged, long forcedPosition) {
@@ -151,14 +154,14 @@ public final class BatchFrame {
         return bytes;
     }
 
-    /** Makes what {@link #seal} returned longer by up to {@value #MOST_PADDING_BYTES} zeros, which are no part of the frame. */
+    /** Extends the buffer returned by {@link #seal} with at most one page of zeros, which are not part of the frame. */
     @HotPath
     public void pad(int zeros) {
         withPadding.setMemory(frameLength(), zeros, (byte) 0);
         bytes.limit(frameLength() + zeros);
     }
 
-    /** Forgets what is staged. */
+    /** Discards the staged records. */
     @HotPath
     public void clear() {
         limit = BATCH_HEADER_LENGTH;

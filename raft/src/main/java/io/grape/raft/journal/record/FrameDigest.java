@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C over a salt, a length and the checksums of a frame's records, in their order.
+ * CRC32C over a salt, the frame length and the record checksums of a frame, in order.
  *
- * <p>Each checksum covers its record, its length included, so the digest covers every byte of the records without reading one of
- * them again. Not thread-safe; allocates nothing after construction.
+ * <p>Each record checksum covers the record and its length, so the digest covers all record bytes without rereading
+ * them. Not thread-safe; does not allocate after construction.
  */
 final class FrameDigest {
     private static final int PIECE_BYTES = 4096;
@@ -19,7 +19,7 @@ final class FrameDigest {
     private final ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES).order(LITTLE_ENDIAN);
     private int used;
 
-    /** Begins a frame: generation of its segment, and the length that it claims for itself. */
+    /** Starts a new digest from the segment's salt and the frame's declared length. */
     @HotPath
     void begin(int salt, int frameLength) {
         crc.reset();
@@ -28,7 +28,7 @@ final class FrameDigest {
         used = 2 * Integer.BYTES;
     }
 
-    /** Adds the checksum of the next record; the first is that of the batch's header. */
+    /** Adds the checksum of the next record, starting with the batch header. */
     @HotPath
     void add(int recordCrc) {
         if (used == PIECE_BYTES) {
@@ -38,7 +38,7 @@ final class FrameDigest {
         used += Integer.BYTES;
     }
 
-    /** Returns the digest of what was added since {@link #begin}. */
+    /** Returns the digest of the checksums added since {@link #begin}. */
     @HotPath
     int value() {
         take();

@@ -20,12 +20,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Judges the frames of one segment; nothing that it reads is trusted before its checksum and its bounds are checked.
+ * Validates and reads the frames of one segment. Data is trusted only after its bounds and checksum are verified.
  *
- * <p>Not thread-safe. Never throws on any content, and never reads outside of {@code [offset, limit)}.
+ * <p>Not thread-safe. Never throws on invalid content, and never reads outside {@code [offset, limit)}.
  */
 public final class FrameReader {
-    /** No offset. */
+    /** Returned when no offset is found. */
     public static final int NULL_OFFSET = -1;
 
     private final ByteBuffer bytes;
@@ -36,9 +36,9 @@ public final class FrameReader {
     private final FrameDigest digest = new FrameDigest();
 
     /**
-     * @param segment bytes of the segment; its position and limit are not used
-     * @param limit   byte after the segment's last
-     * @param salt    generation of the segment
+     * @param segment segment contents; the buffer's position and limit are ignored
+     * @param limit end offset of the segment, exclusive
+     * @param salt the segment's checksum salt
      */
     public FrameReader(ByteBuffer segment, int limit, int salt) {
         this.bytes = segment.duplicate();
@@ -70,7 +70,7 @@ public final class FrameReader {
                 && records(offset) >= 0;
     }
 
-    /** Returns whether a whole, intact frame begins at the offset. */
+    /** Returns whether a complete, intact frame starts at the offset. */
     public boolean isFrame(int offset) {
         if (!isBatchHeader(offset)) {
             return false;
@@ -85,7 +85,7 @@ public final class FrameReader {
                 && recordsFill(offset + BATCH_HEADER_LENGTH, trailer, records(offset));
     }
 
-    /** Returns whether a frame passes the checksum of its trailer, and with it those of its records if that covers only them. */
+    /** Verifies the frame checksum in the trailer and, if it is a digest of record checksums, each record too. */
     private boolean passes(int frame, int trailer) {
         int frameLength = trailer + BATCH_TRAILER_LENGTH - frame;
         int expected = RecordDescriptor.intField(buffer, trailer, FRAME_CRC_OFFSET);
@@ -100,7 +100,10 @@ public final class FrameReader {
                 && digest.value() == expected;
     }
 
-    /** Adds the checksums of the records in a range to the digest; returns the first that fails its own check, or none. */
+    /**
+     * Adds the checksums of a range of records to the digest. Returns the offset of the first invalid record, or
+     * {@link #NULL_OFFSET}.
+     */
     private int digestRecords(int from, int trailer) {
         int record = from;
         while (record < trailer) {
@@ -126,7 +129,7 @@ public final class FrameReader {
         return true;
     }
 
-    /** Returns the first record of a frame that fails its own check, or {@link #NULL_OFFSET} if each passes. */
+    /** Returns the offset of the first invalid record in a frame, or {@link #NULL_OFFSET} if all are valid. */
     public int firstDamagedRecord(int frame) {
         int trailer = frame + frameLength(frame) - BATCH_TRAILER_LENGTH;
         digest.begin(salt, frameLength(frame));
@@ -147,27 +150,30 @@ public final class FrameReader {
         return NULL_OFFSET;
     }
 
-    /** Returns the ordinal of the batch whose header was found at the offset. */
+    /** Returns the ordinal of the frame at the given offset. */
     public long ordinal(int frame) {
         return RecordDescriptor.term(buffer, frame);
     }
 
-    /** Returns the number of records of the batch whose header was found at the offset. */
+    /** Returns the number of records in the frame at the given offset. */
     public long records(int frame) {
         return RecordDescriptor.index(buffer, frame);
     }
 
-    /** Returns the bytes of the frame whose header was found at the offset. */
+    /** Returns the length in bytes of the frame at the given offset. */
     public int frameLength(int frame) {
         return RecordDescriptor.intField(buffer, frame, FRAME_LENGTH_OFFSET);
     }
 
-    /** Returns the position before which all was forced when the batch was written. */
+    /** Returns the journal's synced position at the time the batch was written. */
     public long forcedPosition(int frame) {
         return RecordDescriptor.longField(buffer, frame, FORCED_POSITION_OFFSET);
     }
 
-    /** Returns whether the batch, though it is whole, does not prove that the one in front of it was forced. */
+    /**
+     * Returns whether the batch may have been written before its predecessor was synced, and so does not prove it
+     * durable.
+     */
     public boolean acknowledgedOnWrite(int frame) {
         return RecordDescriptor.intField(buffer, frame, RecordDescriptor.ACKNOWLEDGED_OFFSET)
                 == RecordDescriptor.ACKNOWLEDGED_ON_WRITE;

@@ -1,8 +1,9 @@
 /**
- * The bytes of a journal: records, and the frames that make a batch of them appear as a whole or not at all.
+ * The journal's binary format: records, and the frames that make a batch of records atomic. Start reading at
+ * {@link io.grape.raft.journal.record.RecordDescriptor}.
  *
- * <p>Called by the journal on its pipeline's thread when it writes, and by recovery and the inspector when they read.
- * Knows nothing of files, groups or Raft: it sees buffers, offsets and a salt.
+ * <p>Used on the pipeline thread for writing, and by recovery and the inspector for reading. Works only with buffers,
+ * offsets and salts, and does not depend on files or Raft logic.
  */
 @NullMarked
 package io.grape.raft.journal.record;

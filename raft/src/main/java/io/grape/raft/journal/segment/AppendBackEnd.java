@@ -3,20 +3,18 @@ package io.grape.raft.journal.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * How bytes get into a segment, and from there to the disk. Stateless, so one object serves both threads.
- */
+/** Strategy for writing to a segment and syncing it. Stateless, so the pipeline and sync threads share one instance. */
 public interface AppendBackEnd {
     /** Returns whether segments must be mapped for writing. */
     boolean mapsWritable();
 
-    /** Puts all that remains of {@code source} at an offset. Thread: the pipeline's. */
+    /** Writes the remaining bytes of {@code source} at an offset. Called on the pipeline thread. */
     void write(Segment segment, int offset, ByteBuffer source) throws IOException;
 
-    /** Makes {@code [from, to)} durable. Thread: the one that forces. */
+    /** Makes {@code [from, to)} durable. Called on the sync thread. */
     void force(Segment segment, int from, int to) throws IOException;
 
-    /** Appends by positional writes, forces the file; the mapping is for readers only. */
+    /** Appends with positional writes and syncs the whole file. The mapping is used only for reading. */
     final class PositionalWrite implements AppendBackEnd {
         @Override
         public boolean mapsWritable() {
@@ -34,7 +32,7 @@ public interface AppendBackEnd {
         }
     }
 
-    /** Appends by stores into a writable mapping, forces the range that was stored. */
+    /** Appends through a writable mapping and syncs the written range. */
     final class MappedStore implements AppendBackEnd {
         @Override
         public boolean mapsWritable() {
@@ -47,8 +45,8 @@ public interface AppendBackEnd {
                 segment.mapping().put(offset, source, source.position(), source.remaining());
                 source.position(source.limit());
             } catch (InternalError e) {
-                // How the JVM reports a page of a mapped file that the disk could not give.
-                throw new IOException("a store into the mapping of " + segment.path() + " failed", e);
+                // The JVM reports an I/O error on a mapped page as InternalError.
+                throw new IOException("writing to the mapping of " + segment.path() + " failed", e);
             }
         }
 

@@ -8,9 +8,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One open segment file and its mapping.
+ * An open segment file and its mapping.
  *
- * <p>{@link #assign} is the pipeline thread's; readers get the object through {@link SegmentTable}, which publishes it.
+ * <p>{@link #assign} is called on the pipeline thread. {@link SegmentTable} safely publishes the segment to readers.
  */
 public final class Segment {
     private final Path path;
@@ -25,9 +25,9 @@ public final class Segment {
     private boolean closed;
 
     /**
-     * @param path    where the file is, for messages
-     * @param file    the file, of its full length
-     * @param mapping all of it
+     * @param path file path, used in messages
+     * @param file the open file, already at its full length
+     * @param mapping a mapping of the whole file
      */
     public Segment(Path path, JournalFile file, ByteBuffer mapping) {
         this(path, file, mapping, 0);
@@ -42,11 +42,11 @@ public final class Segment {
     }
 
     /**
-     * Opens a file that an earlier process left. If the disk does not give all of it, the segment is a copy of what can be had, with zeros
-     * for the rest: nobody can run into a page that is not there, and the checksums over it fail.
+     * Opens an existing segment file. If some pages are unreadable, the segment is backed by an in-memory copy with
+     * those pages zeroed, so readers see checksum failures instead of SIGBUS.
      *
-     * @param path where the file is, for messages
-     * @param file the file, of its full length
+     * @param path file path, used in messages
+     * @param file the open file, already at its full length
      */
     static Segment open(Path path, JournalFile file, boolean writable, int lengthBytes) throws IOException {
         ByteBuffer mapping = file.map(writable, lengthBytes);
@@ -78,12 +78,15 @@ public final class Segment {
         }
     }
 
-    /** Returns the end of the last page that the disk did not give when the file was opened; 0 if it gave all. */
+    /**
+     * Returns the end offset of the last page that was unreadable when the file was opened, or 0 if all were
+     * readable.
+     */
     public int unreadableEnd() {
         return unreadableEnd;
     }
 
-    /** Gives the file a place in the journal, and the salt of that generation. */
+    /** Assigns the segment's sequence number and salt, and resets its live counts. */
     public void assign(long newSequence, int newSalt) {
         this.sequence = newSequence;
         this.salt = newSalt;
@@ -91,7 +94,7 @@ public final class Segment {
         this.liveBytes = 0;
     }
 
-    /** Returns where the file is. */
+    /** Returns the file path. */
     public Path path() {
         return path;
     }
@@ -101,7 +104,7 @@ public final class Segment {
         return file;
     }
 
-    /** Returns the mapping; only its position and limit belong to no one. */
+    /** Returns the shared mapping. Callers must not rely on its position or limit. */
     public ByteBuffer mapping() {
         return mapping;
     }
@@ -111,33 +114,33 @@ public final class Segment {
         return buffer;
     }
 
-    /** Returns the bytes of the file. */
+    /** Returns the file length in bytes. */
     public int length() {
         return mapping.capacity();
     }
 
-    /** Returns the place in the journal, or {@link SegmentDescriptor#FREE}. */
+    /** Returns the sequence number in the journal, or {@link SegmentDescriptor#FREE}. */
     public long sequence() {
         return sequence;
     }
 
-    /** Returns the generation. */
+    /** Returns the checksum salt, which changes each time the file is reused. */
     public int salt() {
         return salt;
     }
 
-    /** Counts entries that some log holds here. Thread: the pipeline's. */
+    /** Adjusts the live entry and byte counts. Pipeline thread only. */
     public void addLive(int entries, long bytes) {
         liveEntries += entries;
         liveBytes += bytes;
     }
 
-    /** Returns how many entries of the segment some log still holds. Thread: the pipeline's. */
+    /** Returns the number of entries in this segment that are still part of a log. Pipeline thread only. */
     public int liveEntries() {
         return liveEntries;
     }
 
-    /** Returns the bytes of those entries' records. Thread: the pipeline's. */
+    /** Returns the total record size of the live entries. Pipeline thread only. */
     public long liveBytes() {
         return liveBytes;
     }

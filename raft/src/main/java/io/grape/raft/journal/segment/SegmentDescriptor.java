@@ -7,23 +7,23 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Layout of a segment file. {@code docs/spec/journal.md} says why.
+ * Layout of a segment file. See {@code docs/design/durability.md} for the rationale.
  *
  * <pre>
  *   Segment v2, little-endian
  *   offset  size  field          meaning
  *        0     8  magic          the bytes GRAPEJNL
- *        8     4  formatVersion  2; frames of version 1 carry another checksum and are read too
- *       12     4  salt           generation; differs each time the file is used again
- *       16     8  sequence       place in the journal: 0, 1, 2 ...; -1 while the file is free
- *       24     8  segmentLength  bytes of the file
- *       32     4  nodeId         owner
- *       36     4  pipelineId     owner within the node
+ *        8     4  formatVersion  2; version 1 uses a different frame checksum and is still readable
+ *       12     4  salt           checksum salt; changes each time the file is reused
+ *       16     8  sequence       sequence number: 0, 1, 2 ...; -1 while the file is free
+ *       24     8  segmentLength  file length in bytes
+ *       32     4  nodeId         owning node
+ *       36     4  pipelineId     owning pipeline
  *       40     8  basePosition   journal position of the file's first byte: sequence * segmentLength
  *       48     8  firstOrdinal   ordinal of the segment's first batch
- *       56     4  headerCrc      CRC32C of the 56 bytes before
+ *       56     4  headerCrc      CRC32C of the preceding 56 bytes
  *       60     4  reserved       0
- *       64     -  frames         until the first 8 bytes that begin no frame of this salt
+ *       64     -  frames         end at the first offset with no valid frame for this salt
  * </pre>
  */
 public final class SegmentDescriptor {
@@ -33,10 +33,10 @@ public final class SegmentDescriptor {
     /** The bytes GRAPEJNL, read as a little-endian long. */
     public static final long MAGIC = 0x4C_4E_4A_45_50_41_52_47L;
 
-    /** Sequence of a file that holds no part of the journal. */
+    /** Sequence number of an unused segment file. */
     public static final long FREE = -1;
 
-    /** Ending of segment file names. */
+    /** Suffix of segment file names. */
     public static final String FILE_SUFFIX = ".journal";
 
     public static final int MAGIC_OFFSET = 0;
@@ -50,21 +50,21 @@ public final class SegmentDescriptor {
     public static final int FIRST_ORDINAL_OFFSET = BASE_POSITION_OFFSET + Long.BYTES;
     public static final int HEADER_CRC_OFFSET = FIRST_ORDINAL_OFFSET + Long.BYTES;
 
-    /** Bytes before the first frame: one cache line. */
+    /** Length of the segment header: one cache line. */
     public static final int HEADER_LENGTH = HEADER_CRC_OFFSET + 2 * Integer.BYTES;
 
     private SegmentDescriptor() {}
 
     /**
-     * The header of one segment file.
+     * The header of a segment file.
      *
-     * @param formatVersion version that wrote it
-     * @param salt          generation
-     * @param sequence      place in the journal, or {@link #FREE}
-     * @param segmentLength bytes of the file
-     * @param nodeId        owner
-     * @param pipelineId    owner within the node
-     * @param firstOrdinal  ordinal of the segment's first batch
+     * @param formatVersion format version of the segment
+     * @param salt checksum salt
+     * @param sequence sequence number in the journal, or {@link #FREE}
+     * @param segmentLength file length in bytes
+     * @param nodeId owning node
+     * @param pipelineId owning pipeline
+     * @param firstOrdinal ordinal of the segment's first batch
      */
     public record Header(
             int formatVersion,
@@ -97,9 +97,9 @@ public final class SegmentDescriptor {
     }
 
     /**
-     * Returns the header at the start of a file, or null if its magic or its checksum is not right.
+     * Decodes the header at the start of a file, or returns null if its magic number or checksum is invalid.
      *
-     * @param file at least {@link #HEADER_LENGTH} bytes; its position and limit do not matter
+     * @param file at least {@link #HEADER_LENGTH} bytes; the position and limit are ignored
      */
     public static @Nullable Header decode(ByteBuffer file) {
         ByteBuffer bytes = file.duplicate().order(LITTLE_ENDIAN);
@@ -118,8 +118,9 @@ public final class SegmentDescriptor {
     }
 
     /**
-     * Returns the salt of a segment. The mixing is a bijection of the sequence's low 32 bits (MurmurHash3, fmix32), so that
-     * no two of 2^32 consecutive generations share a salt; the journal's own salt keeps clients from guessing it.
+     * Returns the salt of a segment. The mixing function (MurmurHash3 fmix32) is a bijection on the low 32 bits of
+     * the sequence, so 2^32 consecutive segments have distinct salts. The journal salt prevents clients from
+     * predicting it.
      */
     public static int saltOf(long sequence, int journalSalt) {
         int mixed = (int) sequence;
@@ -128,7 +129,7 @@ public final class SegmentDescriptor {
         return mixed ^ (mixed >>> 16) ^ journalSalt;
     }
 
-    /** Returns the journal's own salt, from any segment that carries one. */
+    /** Recovers the journal salt from the header of any live segment. */
     public static int journalSaltOf(Header header) {
         return header.salt() ^ saltOf(header.sequence(), 0);
     }

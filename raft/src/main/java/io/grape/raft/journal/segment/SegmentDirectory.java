@@ -17,9 +17,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the segment files that a directory holds, and sorts them into those of the journal and those that are free.
+ * Opens the segment files in a directory and classifies them as live or free.
  *
- * <p>Thread: the one that opens the journal.
+ * <p>Confined to the thread that opens the journal.
  */
 public final class SegmentDirectory {
     private final SegmentPool.Settings settings;
@@ -31,38 +31,38 @@ public final class SegmentDirectory {
     private int nextFileNumber;
 
     /**
-     * A segment of the journal and its header.
+     * A segment in use by the journal.
      *
      * @param segment the open file
-     * @param header  what it says of itself
+     * @param header its decoded header
      */
     public record Live(Segment segment, Header header) {}
 
     /**
-     * @param settings what is expected of the files
-     * @param files    the file system
+     * @param settings expected owner and size of the segments
+     * @param files the file system
      */
     public SegmentDirectory(SegmentPool.Settings settings, FileOps files) {
         this.settings = settings;
         this.files = files;
     }
 
-    /** Returns the journal's segments by rising sequence; one may be missing. */
+    /** Returns the live segments in ascending sequence order. There may be gaps. */
     public List<Live> live() {
         return live;
     }
 
-    /** Returns the files that hold no part of the journal. */
+    /** Returns the unused segment files. */
     public List<Segment> free() {
         return free;
     }
 
-    /** Returns what was wrong with headers that the frames behind them made up for. */
+    /** Returns an error for each corrupt header that was reconstructed. */
     public List<FaultException> damages() {
         return damages;
     }
 
-    /** Returns the number for the next new file's name. */
+    /** Returns the number to use in the name of the next new file. */
     public int nextFileNumber() {
         return nextFileNumber;
     }
@@ -70,9 +70,10 @@ public final class SegmentDirectory {
     /**
      * Opens every segment file.
      *
-     * @param frames tells whether a file without a header holds frames of a generation
-     * @param mends  whether a damaged header is made up for by the frames, as far as they prove what it said
-     * @throws FaultException DATA_CORRUPT if a header is damaged beyond that, or a file is short
+     * @param frames searches files that have no valid header for frames
+     * @param mends whether to reconstruct a corrupt header from the segment's frames
+     * @throws FaultException DATA_CORRUPT if a header is corrupt and is not reconstructed, or a file has the wrong
+     *     length
      * @throws GrapeException DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED or INVALID_CONFIGURATION
      */
     public void load(FrameFinder frames, boolean mends) throws IOException {
@@ -87,12 +88,12 @@ public final class SegmentDirectory {
         for (int i = 1; i < live.size(); i++) {
             long sequence = live.get(i).header().sequence();
             if (live.get(i - 1).header().sequence() == sequence) {
-                throw corrupt(live.get(i).segment().path(), "has the same sequence " + sequence + " as another", null);
+                throw corrupt(live.get(i).segment().path(), "has duplicate sequence " + sequence, null);
             }
         }
     }
 
-    /** Unmaps and closes all that was opened. */
+    /** Unmaps and closes all opened segments. */
     public void close() throws IOException {
         for (Live found : live) {
             found.segment().close();
@@ -105,12 +106,12 @@ public final class SegmentDirectory {
         }
     }
 
-    /** Looks for frames in a file whose header is gone. */
+    /** Searches for frames in a file that has no valid header. */
     public interface FrameFinder {
         /** Returns the offset of a frame with this salt, or -1. */
         int find(Segment segment, int salt);
 
-        /** Returns the ordinal of that frame. */
+        /** Returns the ordinal of the frame at the given offset. */
         long ordinal(Segment segment, int salt, int offset);
     }
 
@@ -129,12 +130,12 @@ public final class SegmentDirectory {
             if (header != null) {
                 throw corrupt(path, "is " + length + " bytes long instead of " + header.segmentLength(), null);
             }
-            // Never finished: the header is written last.
+            // Preallocation did not complete, since the header is written last.
             files.delete(path);
             return;
         }
         if (header != null && header.sequence() == SegmentDescriptor.FREE) {
-            // Nobody reads it before it is written to.
+            // No readability check: a free segment is always written before it is read.
             free.add(new Segment(path, file, file.map(settings.mapWritable(), settings.segmentBytes())));
             return;
         }
@@ -147,7 +148,7 @@ public final class SegmentDirectory {
         }
     }
 
-    /** Returns null for a header that is damaged, or that the disk does not give. */
+    /** Returns the header, or null if it is corrupt or unreadable. */
     private static @Nullable Header readHeader(JournalFile file) throws IOException {
         ByteBuffer start = file.map(false, SegmentDescriptor.HEADER_LENGTH);
         try {
@@ -176,9 +177,7 @@ public final class SegmentDirectory {
         } else if (header.segmentLength() != settings.segmentBytes()) {
             problem = new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "journal.segmentBytes is " + settings.segmentBytes() + ", but the journal in "
-                            + settings.directory() + " was made with " + header.segmentLength()
-                            + ": set it to that value");
+                    "journal.segmentBytes is " + settings.segmentBytes() + ", but the journal in " + settings.directory() + " was created with " + header.segmentLength() + ": set it to that value");
         }
         if (problem != null) {
             file.close();
@@ -186,20 +185,23 @@ public final class SegmentDirectory {
         }
     }
 
-    /** A file without a valid header was never finished, or its header is damaged: its frames tell. */
+    /**
+     * Classifies files that have no valid header. A file with frames has a corrupt header; one without was never
+     * completed.
+     */
     private void checkHeadless(FrameFinder frames, boolean mends) throws IOException {
         while (!headless.isEmpty()) {
             Segment segment = headless.getFirst();
             boolean blank = segment.unreadableEnd() == 0
                     && new UnsafeBuffer(segment.mapping()).getLong(SegmentDescriptor.MAGIC_OFFSET) == 0;
             if (live.isEmpty() && !blank) {
-                throw corrupt(segment.path(), "has a damaged header", null);
+                throw corrupt(segment.path(), "has a corrupt header", null);
             }
             Header header = headerByFrames(segment, frames);
             if (header != null) {
                 FaultException damage = corrupt(
                         segment.path(),
-                        "has a damaged header at offset 0, but holds a batch of sequence " + header.sequence(),
+                        "has a corrupt header at offset 0, but contains a batch of sequence " + header.sequence(),
                         null);
                 if (!mends) {
                     throw damage;
@@ -208,7 +210,7 @@ public final class SegmentDirectory {
                 segment.assign(header.sequence(), header.salt());
                 live.add(new Live(segment, header));
             } else if (segment.unreadableEnd() > 0) {
-                throw corrupt(segment.path(), "has a header that the disk does not give", null);
+                throw corrupt(segment.path(), "has an unreadable header", null);
             } else {
                 segment.close();
                 files.delete(segment.path());
@@ -218,8 +220,8 @@ public final class SegmentDirectory {
     }
 
     /**
-     * Returns the header that the frames behind a damaged one prove: their salt is that of one sequence only. Batches before the first
-     * that is whole are missing then, which the ordinals tell.
+     * Reconstructs a header from the segment's frames, whose salt identifies a single sequence. Batches lost before
+     * the first valid frame show up later as a gap in the ordinals. Returns null if no frame is found.
      */
     private @Nullable Header headerByFrames(Segment segment, FrameFinder frames) {
         for (long sequence : candidates()) {
@@ -262,7 +264,7 @@ public final class SegmentDirectory {
         try {
             return Integer.parseInt(number);
         } catch (NumberFormatException e) {
-            throw corrupt(path, "does not have a name of the journal", e);
+            throw corrupt(path, "does not have a valid segment file name", e);
         }
     }
 

@@ -11,14 +11,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
 
-/**
- * Makes, clears, frees and removes segment files. Thread: whoever owns the object; it keeps no lock.
- */
+/** Creates, zero-fills, frees and deletes segment files. Not thread-safe. */
 final class SegmentMaker {
-    /** Forced one by one: the log's own forces wait for one of them at most. */
+    /** Each chunk is synced separately, so a journal sync waits for at most one chunk. */
     private static final int FILL_CHUNK_BYTES = 1 << 19;
 
-    /** How many times their own room the volume must have left for segments that lie idle. */
+    /** Idle segments are retained only while the volume has this many times their size free. */
     private static final int PLENTY = 8;
 
     private final SegmentPool.Settings settings;
@@ -27,10 +25,10 @@ final class SegmentMaker {
     private int nextFileNumber;
 
     /**
-     * @param settings       where and how large
-     * @param files          the file system
-     * @param nextFileNumber number for the next new file's name
-     * @param pause          told between two pieces how many bytes of the file are zeros; may take its time
+     * @param settings segment location and size
+     * @param files the file system
+     * @param nextFileNumber number to use in the name of the next new file
+     * @param pause called between chunks with the number of bytes zeroed so far; may block
      */
     SegmentMaker(SegmentPool.Settings settings, FileOps files, int nextFileNumber, IntConsumer pause) {
         this.pause = pause;
@@ -40,9 +38,9 @@ final class SegmentMaker {
     }
 
     /**
-     * Makes a free segment of zeros that are on disk.
+     * Creates a free segment, zero-filled and synced.
      *
-     * @throws FaultException with severity RETRY if the volume has no room for it
+     * @throws FaultException with severity RETRY if the volume has too little free space
      */
     Segment make() throws IOException {
         long usable = files.usableBytes(settings.directory());
@@ -51,9 +49,7 @@ final class SegmentMaker {
             throw new FaultException(
                     Severity.RETRY,
                     ErrorCode.STORAGE_FULL,
-                    "a journal segment in " + settings.directory() + " needs " + settings.segmentBytes()
-                            + " bytes and must leave " + settings.minFreeBytes() + " free, " + needed
-                            + " in all, but only " + usable + " are usable: free some space",
+                    "a journal segment in " + settings.directory() + " needs " + settings.segmentBytes() + " bytes plus a reserve of " + settings.minFreeBytes() + " (" + needed + " in total), but only " + usable + " are available: free some space",
                     null);
         }
         Path path =
@@ -62,7 +58,7 @@ final class SegmentMaker {
         JournalFile file = files.create(path);
         try {
             clear(file, 0);
-            // The header goes last: a file without it was never finished and holds nothing.
+            // Write the header last, so that a file without one is known to be incomplete and empty.
             file.write(freeHeader().encode(), 0);
             file.force();
             files.forceDirectory(settings.directory());
@@ -73,7 +69,7 @@ final class SegmentMaker {
         }
     }
 
-    /** Fills a file with zeros from an offset to its end, and forces them piece by piece. */
+    /** Fills a file with zeros from an offset to its end, syncing after each chunk. */
     void clear(JournalFile file, int from) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(FILL_CHUNK_BYTES, settings.segmentBytes()));
         int position = from;
@@ -89,7 +85,7 @@ final class SegmentMaker {
         }
     }
 
-    /** Writes into a segment's header that it is free, and forces that. */
+    /** Durably marks a segment as free in its header. */
     void markFree(Segment segment) throws IOException {
         segment.file().write(freeHeader().encode(), 0);
         segment.file().force();
@@ -102,13 +98,13 @@ final class SegmentMaker {
         files.delete(segment.path());
     }
 
-    /** Returns whether nobody will miss the room of so many free segments soon. */
+    /** Returns whether the volume has enough free space to retain this many idle segments. */
     boolean mayKeep(int segments) throws IOException {
         return files.usableBytes(settings.directory()) - settings.minFreeBytes()
                 >= (long) PLENTY * segments * settings.segmentBytes();
     }
 
-    /** Returns whether the volume has no room for a segment, as far as can be known. */
+    /** Returns whether the volume reports too little free space for one segment. */
     boolean isDiskFull() throws IOException {
         return files.usableBytes(settings.directory()) < settings.segmentBytes();
     }

@@ -15,24 +15,28 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one free segment ready, so that rolling does not wait for 64 MiB of zeros, and takes back those that no log needs.
+ * Keeps a preallocated segment ready so that a roll does not wait for zero-filling, and recycles segments that are no
+ * longer needed.
  *
- * <p>Zeros are really written and forced: a full disk is an error here, never a SIGBUS or a slow force later. They go to disk in pieces
- * with pauses, since 64 MiB at once hold up every force of the log for as long as they take; the faster the log fills its segment, the
- * shorter the pauses. One background
- * thread prepares; {@link #take} is the pipeline thread's, and waits only when the thread is behind. While the disk is full
- * the thread tries again twice a second and at every take, so that free space needs no hand.
+ * <p>Zeros are physically written and synced, so a full disk fails here instead of causing a SIGBUS or a slow sync
+ * later. Zero-filling is throttled because one large write would stall the journal's syncs; the throttle relaxes as
+ * the current segment fills. While the disk is full, preallocation is retried twice per second and on every
+ * {@link #take}.
  *
- * <p>A segment that is used again needs no zeros, which halves what the journal writes. A checkpoint frees as many at once as the log will fill
- * until the next one ends, so all are kept while the volume has plenty of room; what lay idle for a whole period is removed, but for four.
+ * <p>A recycled segment needs no zero-filling, which halves the journal's write volume. A checkpoint frees about as
+ * many segments as the journal fills before the next one, so all are retained while the volume has ample space.
+ * Segments that stay idle for a whole retention period are deleted, down to four.
+ *
+ * <p>One background thread prepares segments. The pipeline thread calls {@link #take}, which blocks only if none is
+ * ready.
  */
 public final class SegmentPool implements AutoCloseable {
-    /** Free segments that stay, needed or not. */
+    /** Number of free segments that are retained even when idle. */
     private static final int ALWAYS_KEPT = 4;
 
     private static final long RETRY_NS = 500_000_000L;
 
-    /** Between two pieces of zeros, while the log is far from needing them. */
+    /** Delay between zero-fill chunks while the segment is not urgently needed. */
     private static final long PAUSE_NS = 20_000_000L;
 
     private final Settings settings;
@@ -54,36 +58,36 @@ public final class SegmentPool implements AutoCloseable {
     private @Nullable Thread worker;
     private volatile Supply supply = Supply.PREPARING;
 
-    /** Whether a roll would find a segment. */
+    /** Whether a segment is available for the next roll. */
     public enum Supply {
         /** A free segment is ready. */
         READY,
-        /** One is being made. */
+        /** A segment is being prepared. */
         PREPARING,
-        /** The disk has no room for one; this is tried again and again. */
+        /** The disk has no space for a segment. Preallocation is retried periodically. */
         DISK_FULL,
-        /** The disk failed: there will be no segment any more. */
+        /** The disk failed. No more segments will be provided. */
         FAILED
     }
 
     /**
-     * What the pool must know.
+     * Pool settings.
      *
-     * @param directory    where segments lie
-     * @param segmentBytes bytes of each
-     * @param nodeId       owner
-     * @param pipelineId   owner within the node
-     * @param minFreeBytes bytes that must remain free on the volume after a segment is made
-     * @param mapWritable  whether segments are mapped for writing
+     * @param directory segment directory
+     * @param segmentBytes size of each segment
+     * @param nodeId owning node
+     * @param pipelineId owning pipeline
+     * @param minFreeBytes free space that must remain on the volume after a segment is created
+     * @param mapWritable whether segments are mapped for writing
      */
     public record Settings(
             Path directory, int segmentBytes, int nodeId, int pipelineId, long minFreeBytes, boolean mapWritable) {}
 
     /**
-     * @param settings       where and how large
-     * @param files          the file system
-     * @param nextFileNumber number for the next new file's name
-     * @param logOffset      how far the log has filled its present segment, bytes; asked by the background thread
+     * @param settings segment location and size
+     * @param files the file system
+     * @param nextFileNumber number to use in the name of the next new file
+     * @param logOffset supplies the write offset in the current segment; called on the background thread
      */
     public SegmentPool(Settings settings, FileOps files, int nextFileNumber, IntSupplier logOffset) {
         this.settings = settings;
@@ -94,7 +98,7 @@ public final class SegmentPool implements AutoCloseable {
     /**
      * Starts the background thread.
      *
-     * @param period for which a free segment must not have been needed before it is removed
+     * @param period how long a surplus segment must be idle before it is deleted
      */
     public void start(ThreadFactory threads, Duration period) {
         periodNs = period.toNanos();
@@ -104,23 +108,26 @@ public final class SegmentPool implements AutoCloseable {
         thread.start();
     }
 
-    /** Prepares segments from now on within {@link #take}, on its caller's thread: nothing runs in the background, and no more than four are kept. */
+    /**
+     * Starts the pool without a background thread. Segments are prepared inside {@link #take}, and at most four are
+     * retained.
+     */
     public void startThreadless() {
         threadless = true;
         prepareWhatIsDue();
     }
 
     /**
-     * Adds a free file that an earlier process left. It is filled with zeros again: it may hold batches of a generation that a
-     * power cut took back, and that generation's salt is used once more.
+     * Adds a free segment left by an earlier process. It is zero-filled again, because it may contain batches from a
+     * sequence that was rolled back by power loss and whose salt will be reused.
      */
     public void addUsed(Segment segment) {
         add(used, segment);
     }
 
     /**
-     * Frees a segment of an earlier process whose batches were cut: its header says so, durably, before this returns. Only
-     * before {@link #start}.
+     * Durably marks a segment discarded by recovery as free, and adds it to the pool. Must be called before
+     * {@link #start}.
      */
     public void addCut(Segment segment) throws IOException {
         maker.markFree(segment);
@@ -128,14 +135,14 @@ public final class SegmentPool implements AutoCloseable {
     }
 
     /**
-     * Takes back a segment that no log needs, to use it again. Its header says that it is free, durably, before it is ready;
-     * segments are freed in the order in which they came, so that a crash leaves no gap among those that remain.
+     * Returns an obsolete segment to the pool. It is durably marked free before reuse. Segments are freed in the
+     * order they were returned, so a crash cannot leave a gap in the remaining sequence.
      */
     public void recycle(Segment segment) {
         add(retired, segment);
     }
 
-    /** Returns whether a roll would find a segment. Any thread; takes no lock. */
+    /** Returns whether a segment is available for the next roll. Thread-safe and lock-free. */
     public Supply supply() {
         return supply;
     }
@@ -153,13 +160,13 @@ public final class SegmentPool implements AutoCloseable {
     /**
      * Returns a free segment, waiting for the background thread if none is ready.
      *
-     * @throws FaultException with severity RETRY when the disk has no room for it, FAIL_NODE when it failed
+     * @throws FaultException with severity RETRY if the disk is full, or FAIL_NODE if it has failed
      */
     public Segment take() {
         lock.lock();
         try {
             if (supply == Supply.DISK_FULL) {
-                // That may be long ago: the thread tries again before anyone is refused.
+                // The failure may be stale, so retry before rejecting the caller.
                 failure = null;
                 changed.signalAll();
             }
@@ -189,7 +196,7 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    /** Stops the thread and closes the segments that it holds. */
+    /** Stops the background thread and closes all pooled segments. */
     @Override
     public void close() throws IOException {
         lock.lock();
@@ -232,7 +239,7 @@ public final class SegmentPool implements AutoCloseable {
                 prepareOneOrTell();
             }
         } catch (RuntimeException | Error e) {
-            // Whoever needs a segment would wait for ever if this thread only ended.
+            // Publish the failure; otherwise take() would block forever.
             publish(new FaultException(
                     Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
@@ -241,7 +248,7 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    /** Without a thread that would: tries again what the disk had no room for. */
+    /** Retries preallocation after a disk-full failure if there is no background thread to do so. */
     public void tryAgainIfThreadless() {
         if (threadless && supply == Supply.DISK_FULL) {
             failure = null;
@@ -284,7 +291,10 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    /** Frees the oldest retired segment, or removes one that nobody needs, or clears a file that was left, or makes one. */
+    /**
+     * Performs one step: frees the oldest retired segment, deletes a surplus one, zero-fills a leftover one, or
+     * creates a new one.
+     */
     private void prepareOne() throws IOException {
         Segment old = poll(retired);
         if (old != null) {
@@ -313,7 +323,10 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    /** Leaves the disk to the log, unless that is about to need the segment: it shall be ready when the present one is half full. */
+    /**
+     * Pauses zero-filling to leave disk bandwidth to the journal. Skips the pause as needed to finish by the time the
+     * current segment is half full.
+     */
     private void pause(int filledBytes) {
         long remainingNs = threadless ? 0 : PAUSE_NS;
         lock.lock();
@@ -322,7 +335,7 @@ public final class SegmentPool implements AutoCloseable {
                 remainingNs = changed.awaitNanos(remainingNs);
             }
         } catch (InterruptedException e) {
-            // Nobody has a reason to interrupt this thread, and a pause is nothing to insist on.
+            // Interrupts are not expected on this thread, and ending the pause early is harmless.
             return;
         } finally {
             lock.unlock();
@@ -376,7 +389,7 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    /** Waits until there is something to do, or until it is time to try again; false when the pool is over. */
+    /** Waits until there is work or a retry is due. Returns false once the pool is closed or has failed. */
     private boolean awaitNeed() {
         long remainingNs = RETRY_NS;
         lock.lock();
@@ -393,7 +406,7 @@ public final class SegmentPool implements AutoCloseable {
             }
             return !closed && supply != Supply.FAILED;
         } catch (InterruptedException e) {
-            // Nobody has a reason to interrupt this thread: closing wakes it.
+            // Interrupts are not used for shutdown; close() signals the condition instead.
             return true;
         } finally {
             lock.unlock();

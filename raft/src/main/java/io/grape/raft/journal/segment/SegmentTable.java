@@ -5,12 +5,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the segment of a journal position.
+ * Maps journal positions to segments, using a lock-free ring indexed by sequence that allocates only when it grows.
  *
- * <p>The pipeline's thread adds and removes; any thread may look up a segment that was added before the position reached
- * that thread through a release and an acquire. A ring by sequence: no search, no lock, no allocation but when it grows.
+ * <p>The pipeline thread adds and removes segments. Any thread may look up a position that was published to it with
+ * release/acquire ordering after its segment was added.
  *
- * <p>Invariant: the sequences held are {@code firstSequence .. lastSequence} without a gap.
+ * <p>Invariant: the table contains every sequence in {@code firstSequence .. lastSequence}.
  */
 public final class SegmentTable {
     private static final int INITIAL_CAPACITY = 16;
@@ -20,9 +20,7 @@ public final class SegmentTable {
     private long firstSequence = 0;
     private long lastSequence = -1;
 
-    /**
-     * @param segmentBytes bytes of every segment; a power of two
-     */
+    /** @param segmentBytes segment size; a power of two */
     public SegmentTable(int segmentBytes) {
         this.positionBits = Integer.numberOfTrailingZeros(segmentBytes);
     }
@@ -33,13 +31,13 @@ public final class SegmentTable {
         return position >>> positionBits;
     }
 
-    /** Returns where in its segment a position lies. */
+    /** Returns the offset of a position within its segment. */
     @HotPath
     public int offsetOf(long position) {
         return (int) (position & ((1L << positionBits) - 1));
     }
 
-    /** Returns the journal position of an offset of a segment. */
+    /** Returns the journal position of an offset within a segment. */
     @HotPath
     public long positionOf(long sequence, int offset) {
         return (sequence << positionBits) + offset;
@@ -51,7 +49,7 @@ public final class SegmentTable {
         return bySequence(position >>> positionBits);
     }
 
-    /** Returns the segment with a sequence. */
+    /** Returns the segment with the given sequence. */
     @HotPath
     public Segment bySequence(long sequence) {
         @Nullable Segment[] current = ring;
@@ -62,17 +60,19 @@ public final class SegmentTable {
         return segment;
     }
 
-    /** Returns the lowest sequence held; only the pipeline's thread may ask. */
+    /** Returns the lowest sequence in the table. Pipeline thread only. */
     public long firstSequence() {
         return firstSequence;
     }
 
-    /** Returns the highest sequence held, or {@code firstSequence() - 1}; only the pipeline's thread may ask. */
+    /**
+     * Returns the highest sequence in the table, or {@code firstSequence() - 1} if it is empty. Pipeline thread only.
+     */
     public long lastSequence() {
         return lastSequence;
     }
 
-    /** Adds the segment that follows the last; the first may have any sequence. */
+    /** Appends the next segment in sequence. The first segment may have any sequence. */
     public void add(Segment segment) {
         long sequence = segment.sequence();
         if (lastSequence < firstSequence) {

@@ -1,8 +1,9 @@
 /**
- * The files of a journal: zero-filled segments, how they are made ahead of need, written, mapped and forced.
+ * Journal segment files: preallocation, writing, mapping, syncing and recycling. Start reading at
+ * {@link io.grape.raft.journal.segment.SegmentPool}.
  *
- * <p>The pipeline's thread writes and rolls, one other thread forces, one background thread prepares, any thread that was
- * given a position may read. Knows nothing of records, groups or Raft.
+ * <p>The pipeline thread writes and rolls, the sync thread syncs, and a background thread preallocates. Any thread
+ * may read at a position that was safely published to it. This package does not depend on the record format or Raft.
  */
 @NullMarked
 package io.grape.raft.journal.segment;

@@ -89,7 +89,7 @@ class BeatFramesTest {
         assertThat(all).hasSize(1024).doesNotHaveDuplicates();
         sent.clear();
         assertThat(publisher.answers(list(2 * BeatPublisher.MAX_GROUPS_PER_FRAME), 0, true, sink))
-                .as("a full frame is followed by no empty one")
+                .as("no empty frame follows a full frame")
                 .isEqualTo(1);
     }
 
@@ -121,7 +121,7 @@ class BeatFramesTest {
         int block = NodeHeartbeatDecoder.BLOCK_LENGTH;
         int element = NodeHeartbeatDecoder.GroupsDecoder.sbeBlockLength();
         UnsafeBuffer source = new UnsafeBuffer(old);
-        // Three more bytes in the block, five more in each element, a state without a meaning here.
+        // Add three bytes to the block and five to each element, and use an unknown state.
         UnsafeBuffer newer = new UnsafeBuffer(new byte[old.length + 3 + 2 * 5 + 7]);
         newer.putBytes(0, source, 0, HEADER + block);
         newer.putShort(0, (short) (block + 3), ORDER);
@@ -139,7 +139,7 @@ class BeatFramesTest {
                 .containsExactly("1001 term 6 11@5 101/201 " + BeatState.AWAKE.value(), "1003 term 8 13@7 103/203 0");
     }
 
-    /** What the check accepts is read to the end; what it refuses is never read beyond its length. */
+    /** Valid frames must be decoded completely, and invalid frames must never be read past their length. */
     @Test
     void whateverBytesComeNothingIsThrownOrReadBeyondThem() {
         Random random = new Random(4711);

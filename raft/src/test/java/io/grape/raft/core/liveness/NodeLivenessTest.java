@@ -10,18 +10,18 @@ class NodeLivenessTest {
     @Test
     void aPeerIsLostOnceAndOnlyAfterItWasHeard() {
         int peer = liveness.learn(7);
-        assertThat(liveness.takeLost(peer, 1_000_000)).as("never heard").isFalse();
+        assertThat(liveness.takeLost(peer, 1_000_000)).as("no frame received yet").isFalse();
         liveness.heard(7, 1, 0, true, 50);
         assertThat(liveness.takeLost(peer, 150)).isFalse();
         assertThat(liveness.takeLost(peer, 151)).isTrue();
-        assertThat(liveness.takeLost(peer, 152)).as("told already").isFalse();
+        assertThat(liveness.takeLost(peer, 152)).as("already reported").isFalse();
         liveness.heard(7, 1, 0, true, 200);
         assertThat(liveness.takeLost(peer, 301)).as("lost again").isTrue();
     }
 
     @Test
     void onlyANewerLifeIsARestartAndAnOlderOneIsNoSignOfLife() {
-        assertThat(liveness.heard(7, 5, 0, true, 0)).as("the first word").isFalse();
+        assertThat(liveness.heard(7, 5, 0, true, 0)).as("first contact").isFalse();
         assertThat(liveness.heard(7, 5, 0, true, 10)).isFalse();
         assertThat(liveness.heard(7, 6, 0, true, 20)).isTrue();
         assertThat(liveness.heard(7, 6, 0, true, 30)).isFalse();

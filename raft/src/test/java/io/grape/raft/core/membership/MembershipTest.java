@@ -26,7 +26,7 @@ class MembershipTest {
         assertThat(joint).hasToString("voters=[2, 4] outgoing=[1, 2, 3] learners=[1]");
         assertThat(joint.isJoint()).isTrue();
         assertThat(joint.memberCount()).isEqualTo(4);
-        assertThat(joint.isVoter(1)).as("until the change is over").isTrue();
+        assertThat(joint.isVoter(1)).as("a demoted voter votes until the change completes").isTrue();
         assertThat(joint.isIncoming(1)).isFalse();
         assertThat(joint.left()).isEqualTo(Membership.of(List.of(2, 4), List.of(1)));
         assertThat(joint.left()).isNotEqualTo(joint);
@@ -85,7 +85,7 @@ class MembershipTest {
         assertThat(history.at(4)).isEqualTo(THREE);
         history.compactedTo(7);
         assertThat(history.at(7)).isEqualTo(two);
-        assertThat(history.at(3)).as("gone").isEqualTo(two);
+        assertThat(history.at(3)).as("compacted").isEqualTo(two);
         history.reset(20, THREE);
         assertThat(history.current()).isEqualTo(THREE);
         assertThat(history.currentIndex()).isEqualTo(20);

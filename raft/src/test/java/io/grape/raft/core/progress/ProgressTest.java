@@ -25,7 +25,7 @@ class ProgressTest {
         Progress progress = fresh(9);
         long id = progress.sentEntries(12, 30, 5);
         assertThat(progress.probeOutstanding()).isTrue();
-        assertThat(progress.next()).as("a probe runs ahead of nothing").isEqualTo(10);
+        assertThat(progress.next()).as("a probe does not advance the next index").isEqualTo(10);
         assertThat(progress.accepted(id, 12)).isTrue();
         assertThat(progress.state()).isEqualTo(ProgressState.REPLICATE);
         assertThat(progress.next()).isEqualTo(13);
@@ -59,7 +59,7 @@ class ProgressTest {
     @Test
     void theWindowCountsAppendsAndBytes() {
         InflightWindow window = new InflightWindow(3, 100);
-        assertThat(window.hasRoomFor(500)).as("one always fits").isTrue();
+        assertThat(window.hasRoomFor(500)).as("an empty window accepts any append").isTrue();
         window.add(5, 60, 1);
         assertThat(window.hasRoomFor(41)).isFalse();
         assertThat(window.hasRoomFor(40)).isTrue();

@@ -56,7 +56,7 @@ class QuorumTest {
         }
     }
 
-    @ParameterizedTest(name = "{0} granted, {1} refused of {2}: {3}")
+    @ParameterizedTest(name = "{0} granted, {1} rejected of {2}: {3}")
     @CsvSource({
         "0, 0, 0, WON", "0, 0, 1, PENDING", "1, 0, 1, WON", "0, 1, 1, LOST", "1, 0, 2, PENDING", "1, 1, 2, LOST",
         "2, 0, 3, WON", "1, 1, 3, PENDING", "1, 2, 3, LOST", "2, 2, 4, LOST", "3, 0, 4, WON", "2, 1, 4, PENDING",

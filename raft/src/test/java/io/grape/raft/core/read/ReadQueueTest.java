@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 class ReadQueueTest {
     private static final int CAPACITY = 100;
 
-    /** Against a queue that is plainly right; the ring grows from each of its rotations over the seeds. */
+    /**
+     * Compares the queue with a reference model. Different seeds resize the ring buffer at different head positions.
+     */
     @Test
     void readsLeaveInTheOrderInWhichTheyCameHoweverFarTheRingHasGrown() {
         for (int seed = 0; seed < 50; seed++) {
@@ -18,7 +20,7 @@ class ReadQueueTest {
             ArrayDeque<Long> expected = new ArrayDeque<>();
             long token = 0;
             for (int step = 0; step < 1_000; step++) {
-                // Full for a while, empty for a while.
+                // Alternate between filling and draining the queue.
                 boolean grows = step / 200 % 2 == 0;
                 if (random.nextInt(10) < (grows ? 7 : 3)) {
                     boolean added = queue.add(++token, 10 * token);
@@ -52,7 +54,7 @@ class ReadQueueTest {
         assertThat(queue.ready(1)).isTrue();
         assertThat(queue.index()).isEqualTo(7);
         queue.remove();
-        assertThat(queue.ready(1)).as("the others came after the round began").isFalse();
+        assertThat(queue.ready(1)).as("the other reads arrived after the round started").isFalse();
         assertThat(queue.ready(2)).isTrue();
     }
 }

@@ -1,11 +1,11 @@
 package io.grape.shards.migration.group;
 
-/** What a group may do with a shard. Asked when an operation arrives, and again when it is applied. */
+/** The operations a group may perform on a shard. Checked when an operation arrives and again when it is applied. */
 public enum Access {
-    /** Read and write. */
+    /** Reads and writes are allowed. */
     OWNED,
-    /** Read only: the shard is being handed over, and its rows are the same wherever they are; to write again soon is right. */
+    /** Read-only during a migration cutover. Rejected writes should be retried shortly. */
     SEALED,
-    /** Another group owns it; a newer table says which. */
+    /** Another group owns the shard. The caller should refresh its shard table. */
     NOT_OWNED
 }

@@ -1,8 +1,8 @@
 package io.grape.shards.migration.group;
 
-/** Hears of points that changed while their shard is being copied. */
+/** Callback for points that changed while their shard was being exported. */
 @FunctionalInterface
 public interface ChangeConsumer {
-    /** This point was stored or deleted; which of the two is seen by looking for it. */
+    /** Called for a point that was upserted or deleted. Look the point up to determine which. */
     void changed(int collectionId, long idMost, long idLeast);
 }

@@ -1,10 +1,10 @@
 package io.grape.shards.migration.group;
 
 /**
- * Where a destination's copy stands, so that whoever sends can go on there.
+ * The destination's copy position, from which a sender can resume.
  *
- * @param stagedIndex index at the source up to which the copy is complete
- * @param attempt     highest attempt of a round that was begun; the next one must be higher
- * @param nextNumber  the chunk that this attempt waits for
+ * @param stagedIndex source log index up to which the copy is complete
+ * @param attempt highest attempt started; a new attempt must use a higher number
+ * @param nextNumber sequence number of the next chunk expected in that attempt
  */
 public record ChunkCursor(long stagedIndex, long attempt, int nextNumber) {}

@@ -1,18 +1,20 @@
 package io.grape.shards.migration.group;
 
 /**
- * Which part of a copy some rows are. A round copies everything that changed after index {@code from} and up to {@code to}; a
- * round that is begun again, by another leader of the source perhaps, is another attempt, and chunks of two attempts never mix.
+ * Identifies a chunk of rows within a shard migration.
  *
- * @param migrationId of the hand-off
- * @param shard       that moves
- * @param from        index at the source up to which the destination must hold all
- * @param to          index at the source up to which it holds all after the round's end
- * @param attempt     rises with each try of a round
- * @param number      of the chunk in the attempt: 0, 1, 2 ...
- * @param rows        rows and deletions in it; 0 is allowed and ends nothing
- * @param isEnd       the explicit end mark: there is no chunk after this one
- * @param crc         CRC32C of the rows' bytes
+ * <p>A round copies all changes in a range of the source's log. Restarting a round, for example after a leader
+ * change, starts a new attempt. Chunks from different attempts are never interleaved.
+ *
+ * @param migrationId id of the migration
+ * @param shard the migrating shard
+ * @param from source index that the destination must have staged before the round
+ * @param to source index that the destination will have staged after the round
+ * @param attempt incremented each time a round is started or restarted
+ * @param number zero-based position of the chunk in the attempt
+ * @param rows number of rows and deletions; an empty chunk is valid and does not end the round
+ * @param isEnd end marker, set on the round's last chunk
+ * @param crc CRC32C of the encoded rows
  */
 public record ChunkHeader(
         long migrationId, int shard, long from, long to, long attempt, int number, int rows, boolean isEnd, int crc) {}

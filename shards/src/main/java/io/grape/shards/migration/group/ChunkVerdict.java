@@ -1,15 +1,15 @@
 package io.grape.shards.migration.group;
 
-/** What became of a chunk. */
+/** Outcome of importing a chunk. */
 public enum ChunkVerdict {
-    /** Its rows are staged. */
+    /** The rows were staged. */
     TAKEN,
-    /** Its rows are staged, and the copy is complete up to the round's end. */
+    /** The rows were staged and the round is complete. */
     ROUND_DONE,
-    /** It belongs to a migration, a round or an attempt that is over, or was there before: nothing was done. */
+    /** Ignored: the chunk is a duplicate or belongs to an earlier migration, round or attempt. */
     STALE,
-    /** What lies before it has not come: nothing was done. Ask from the cursor on. */
+    /** Ignored: earlier chunks are missing. The sender should resume from the cursor. */
     GAP,
-    /** Its checksum is wrong: nothing was done. */
+    /** Ignored: the checksum does not match. */
     DAMAGED
 }

@@ -12,10 +12,12 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * A shard that comes into a group: which round of copying is going on, how far it is, and whether the copy was found equal.
+ * Tracks the copy progress and verification result of an incoming shard.
  *
- * <p>A round's chunks are taken in their order, from the first to the one with the end mark, all of one attempt; only the end mark
- * moves the staged index. An attempt with a higher number may begin the round again, because a round's rows may be stored twice.
+ * <p>A round's chunks must arrive in order and belong to one attempt. Only the end marker advances the staged index.
+ * A higher attempt may restart the round because staging rows is idempotent.
+ *
+ * <p>Confined to the apply thread.
  */
 final class DestinationShard {
     private static final List<Check> CHECKS = List.of(Check.PENDING, Check.EQUAL, Check.DIFFERENT);
@@ -108,7 +110,10 @@ final class DestinationShard {
         return (int) crc.getValue();
     }
 
-    /** Compares with what was sealed; once is for ever. A copy that is not complete is not compared at all, nor read: this may be asked many times. */
+    /**
+     * Compares the staged copy with the sealed source. The digest is computed only once, when the copy is complete,
+     * so repeated calls are cheap and the result is final.
+     */
     Check verify(
             long migrationId,
             long sealedIndex,

@@ -18,21 +18,21 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
 
 /**
- * What one group durably knows of every shard: part of its replicated state, changed by committed commands alone. Each method
- * that changes something is one command; false, or a verdict, says that it did not apply, and then nothing has changed.
+ * A group's replicated ownership and migration state for all shards. Each mutator applies one committed command. If
+ * the command's preconditions do not hold, the state is unchanged and the return value reports that.
  *
  * <pre>
  * Shards v1, little-endian
  * offset  size  field         meaning
  *      0     4  version       1
  *      4     4  shardCount    S
- *      8   16S  shard         long closedThrough, int owned, int movedTo (-1: never)
- *      +     *  sources       int count, each: int shard, holding, int overfull, int awaitsPurge, digest, changes
- *      +     *  destinations  int count, each: int shard, holding, cursor, int check, digest
+ *      8   16S  shard         long closedThrough, int owned, int movedTo (-1 if never moved)
+ *      +     *  sources       int count, each: int shard, ownership, int overflowed, int purgePending, digest, changes
+ *      +     *  destinations  int count, each: int shard, ownership, cursor, int verification, digest
  * </pre>
  *
- * <p>Thread: the apply agent's; {@link #access}, {@link #movedTo} and {@link #forEachChangeAfter} may be asked by any, and answer as of the last command that
- * had an effect.
+ * <p>Confined to the apply thread, except for {@link #access}, {@link #movedTo} and {@link #forEachChangeAfter},
+ * which are thread-safe and reflect the last applied command.
  */
 public final class GroupShards {
     private static final int VERSION = 1;
@@ -48,23 +48,23 @@ public final class GroupShards {
     private final long[] closedThrough;
     private final ConcurrentSkipListMap<Integer, SourceShard> sources = new ConcurrentSkipListMap<>();
     private final TreeMap<Integer, DestinationShard> destinations = new TreeMap<>();
-    /** Replaced as a whole, so that readers on other threads see one moment. */
+    /** Copy-on-write, so that other threads read a consistent snapshot. */
     private volatile byte[] access;
 
     private volatile int[] movedTo;
 
     /**
-     * A group that owns nothing.
+     * Creates the state of a group that owns no shards.
      *
-     * @param shardCount   of the cluster
-     * @param maxChanges changed points that an export remembers; more, and it must be aborted
-     * @param staging      where copies go that come in
+     * @param shardCount number of shards in the cluster
+     * @param maxChanges maximum changed points tracked per export; exceeding it aborts the migration
+     * @param staging storage for the rows of incoming shards
      */
     public GroupShards(int shardCount, int maxChanges, Staging staging) {
         this(shardCount, maxChanges, staging, HandoffGuards.ALL);
     }
 
-    /** For tests that take a guard out; everyone else has all of them. */
+    /** Creates the state with custom guards, for tests. */
     public GroupShards(int shardCount, int maxChanges, Staging staging, HandoffGuards guards) {
         this.guards = guards;
         this.staging = staging;
@@ -77,31 +77,31 @@ public final class GroupShards {
         Arrays.fill(movedTo, -1);
     }
 
-    /** The group owns a shard from the beginning of the cluster. */
+    /** Assigns a shard to this group at cluster bootstrap. */
     public void found(int shard) {
         owned[shard] = true;
         publish(shard);
     }
 
-    /** Returns what may be done with a shard. Any thread. */
+    /** Returns the operations allowed on a shard. Thread-safe. */
     @HotPath
     public Access access(int shard) {
         byte found = access[shard];
         return found == OWNED ? Access.OWNED : found == SEALED ? Access.SEALED : Access.NOT_OWNED;
     }
 
-    /** Returns the group that a shard was last handed to, or -1. A hint. Any thread. */
+    /** Returns the group that a shard last migrated to, or -1. This is only a routing hint. Thread-safe. */
     public int movedTo(int shard) {
         return movedTo[shard];
     }
 
-    /** Returns whether any shard is on its way out, so that {@link #changed} must be told. */
+    /** Returns whether any shard is being exported, in which case writes must call {@link #changed}. */
     @HotPath
     public boolean isExporting() {
         return !sources.isEmpty();
     }
 
-    /** Returns whether two shards are on no way and have equal {@link #views}, without making these. */
+    /** Returns whether two shards have no migration state and equal {@link #views}, without creating the views. */
     public boolean restAlike(int one, int other) {
         return owned[one] == owned[other] && closedThrough[one] == closedThrough[other] && rests(one) && rests(other);
     }
@@ -111,13 +111,13 @@ public final class GroupShards {
                 && (destinations.isEmpty() || !destinations.containsKey(shard));
     }
 
-    /** Returns what a coordinator needs to know of the shard as a source. */
+    /** Returns the shard's source-side state. */
     public SourceView source(int shard) {
         SourceShard source = sources.get(shard);
         return source != null ? source.view() : new SourceView(holding(shard), false, ContentDigest.EMPTY, false);
     }
 
-    /** Returns what a coordinator needs to know of the shard as a destination. */
+    /** Returns the shard's destination-side state. */
     public DestinationView destination(int shard) {
         DestinationShard destination = destinations.get(shard);
         return destination != null
@@ -125,7 +125,7 @@ public final class GroupShards {
                 : new DestinationView(holding(shard), 0, 0, DestinationView.Check.PENDING);
     }
 
-    /** Step 2, at the source. */
+    /** Step 2: the source starts tracking changes to the shard. */
     public boolean exportBegin(int shard, long migrationId) {
         ShardHolding before = holding(shard);
         ShardHolding after = before.exportBegin(migrationId, guards);
@@ -137,7 +137,7 @@ public final class GroupShards {
         return applies;
     }
 
-    /** A point of a shard was stored or deleted by the entry of this index. */
+    /** Records that the log entry at {@code index} upserted or deleted a point. */
     public void changed(int shard, int collectionId, long idMost, long idLeast, long index) {
         SourceShard source = sources.get(shard);
         if (source != null) {
@@ -145,7 +145,10 @@ public final class GroupShards {
         }
     }
 
-    /** Gives what has changed in an exported shard after an index, at least up to this call. Any thread. */
+    /**
+     * Visits the points of an exported shard that changed after {@code index}. Includes at least all changes recorded
+     * before this call. Thread-safe.
+     */
     public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
         SourceShard source = sources.get(shard);
         if (source != null) {
@@ -154,17 +157,17 @@ public final class GroupShards {
     }
 
     /**
-     * Step 5, at the source: from here on writes wait.
+     * Step 5: the source blocks further writes.
      *
-     * @param index  of the entry that seals
-     * @param digest what the shard's rows come to now
+     * @param index log index of the seal command
+     * @param digest digest of the shard's rows at that index
      */
     public boolean seal(int shard, long migrationId, long index, ContentDigest digest) {
         SourceShard source = sources.get(shard);
         return source != null && source.seal(migrationId, index, digest) && publish(shard);
     }
 
-    /** Step 10, at the source, after a commit: the shard is another group's, and its rows wait for {@link #purge}. */
+    /** Step 10: the source releases the shard after the commit. Its rows remain until {@link #purge}. */
     public boolean drop(int shard, long migrationId, int newOwner) {
         SourceShard source = sources.get(shard);
         if (source == null || !source.drop(migrationId, guards)) {
@@ -176,7 +179,7 @@ public final class GroupShards {
         return settle(shard, source.holding());
     }
 
-    /** Step 12, at the source: nothing waits any more. */
+    /** Step 12: the source discards its remaining state for the migration. */
     public boolean purge(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
         boolean applies =
@@ -187,7 +190,7 @@ public final class GroupShards {
         return applies;
     }
 
-    /** Step 1, at the destination. */
+    /** Step 1: the destination prepares to stage the shard. */
     public boolean importBegin(int shard, long migrationId) {
         ShardHolding before = holding(shard);
         ShardHolding after = before.importBegin(migrationId, guards);
@@ -199,7 +202,7 @@ public final class GroupShards {
         return applies;
     }
 
-    /** Steps 3, 4 and 6, at the destination. */
+    /** Steps 3, 4 and 6: the destination validates and stages a chunk. */
     public ChunkVerdict importChunk(ChunkHeader chunk, DirectBuffer rows, int offset, int length) {
         DestinationShard destination = destinations.get(chunk.shard());
         return destination == null
@@ -207,7 +210,7 @@ public final class GroupShards {
                 : destination.take(chunk, rows, offset, length, staging, guards);
     }
 
-    /** Returns the number of the highest attempt that has begun, and in it the next chunk's; 0 and 0 where none is. */
+    /** Returns the copy position of an incoming shard, or a zero cursor if there is no import. */
     public ChunkCursor cursor(int shard) {
         DestinationShard destination = destinations.get(shard);
         return destination == null
@@ -215,7 +218,7 @@ public final class GroupShards {
                 : new ChunkCursor(destination.holding().stagedIndex(), destination.attempt(), destination.nextNumber());
     }
 
-    /** Step 6, at the destination: index, number and digest are compared with what was sealed. */
+    /** Step 6: the destination compares its staged index, row count and digest with the sealed source. */
     public DestinationView.Check verify(int shard, long migrationId, long sealedIndex, ContentDigest sealed) {
         DestinationShard destination = destinations.get(shard);
         if (destination == null || destination.holding().staging() != migrationId) {
@@ -224,16 +227,19 @@ public final class GroupShards {
         return destination.verify(migrationId, sealedIndex, sealed, () -> staging.digest(shard, migrationId), guards);
     }
 
-    /** Step 9, at the destination: owns what it has staged, but only from a committed record. Writes wait for {@link #open}. */
+    /**
+     * Step 9: the destination takes ownership once the migration has committed. Writes stay blocked until
+     * {@link #open}.
+     */
     public boolean own(int shard, long migrationId, boolean commitIsCommitted) {
         return !own(Map.of(shard, migrationId), commitIsCommitted).isEmpty();
     }
 
     /**
-     * The same of several shards, whose rows are compared together.
+     * Takes ownership of several shards and verifies their published rows in one batch.
      *
-     * @param migrationIds of each shard
-     * @return those that it applied to
+     * @param migrationIds migration id by shard
+     * @return the shards acquired
      */
     public Set<Integer> own(Map<Integer, Long> migrationIds, boolean commitIsCommitted) {
         Map<Integer, Long> owned = new TreeMap<>();
@@ -247,14 +253,14 @@ public final class GroupShards {
         Map<Integer, ContentDigest> published = owned.isEmpty() ? Map.of() : staging.published();
         owned.forEach((shard, migrationId) -> {
             DestinationShard destination = Objects.requireNonNull(destinations.get(shard));
-            ContentDigest digest = Objects.requireNonNull(published.get(shard), "shard " + shard + " is not there");
+            ContentDigest digest = Objects.requireNonNull(published.get(shard), "no digest for published shard " + shard);
             destination.own(migrationId, commitIsCommitted, digest, guards);
             settle(shard, destination.holding());
         });
         return owned.keySet();
     }
 
-    /** Step 11, at the destination: takes writes, but only once the source has let go of the shard. */
+    /** Step 11: the destination starts accepting writes, provided the source has released the shard. */
     public boolean open(int shard, long migrationId, boolean sourceHasLetGo) {
         DestinationShard destination = destinations.get(shard);
         return destination != null
@@ -262,7 +268,7 @@ public final class GroupShards {
                 && settle(shard, destination.holding());
     }
 
-    /** After a committed abort, at either group: a source serves again, a destination keeps nothing. */
+    /** Applies a committed abort. A source resumes writes, and a destination discards its staged rows. */
     public boolean abort(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
         DestinationShard destination = destinations.get(shard);
@@ -276,18 +282,21 @@ public final class GroupShards {
             }
             return cleaned && forget(shard, destination.holding());
         }
-        // It never heard of it: it must not begin late.
+        // The migration never started here. Close it anyway so that a delayed command cannot start it.
         boolean unheard = !isBusy(shard) && migrationId > closedThrough[shard];
         return unheard && forget(shard, holding(shard).abort(migrationId, guards));
     }
 
-    /** Time has passed. With its guards a source answers false, however long it was: only group 0 can end its seal. */
+    /**
+     * Attempts to unseal a shard after a timeout. Always returns false with the default guards, because only the
+     * metadata group's decision can end a seal.
+     */
     public boolean timeOut(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
         return source != null && source.unseal(migrationId, false, guards) && forget(shard, source.holding());
     }
 
-    /** Whether a migration has left something here that must go before another one begins. */
+    /** Returns whether state from an unfinished migration prevents a new one from starting. */
     private boolean isBusy(int shard) {
         DestinationShard destination = destinations.get(shard);
         return sources.containsKey(shard)
@@ -331,8 +340,8 @@ public final class GroupShards {
     }
 
     /**
-     * Returns a hash of what is known of one shard, but for the points that have changed while it is exported: those change with every
-     * write, and the hash with commands only. The hashes of all shards add up to one of the whole.
+     * Hashes one shard's state. The export's change set is excluded, so only migration commands alter the hash and
+     * ordinary writes do not. The sum over all shards is the hash of the group's state.
      */
     public int hash(int shard) {
         long hash = (Hashing.hash(closedThrough[shard]) * 31L + movedTo[shard]) * 2 + (owned[shard] ? 1 : 0);
@@ -351,7 +360,7 @@ public final class GroupShards {
         return Hashing.hash(hash * owned.length + shard);
     }
 
-    /** Returns all of it as bytes; equal states give equal bytes. */
+    /** Serializes the state deterministically. */
     public byte[] encode() {
         Bytes out = new Bytes(new ExpandableArrayBuffer(64 + owned.length * 16));
         out.putInt(VERSION).putInt(owned.length);
@@ -367,16 +376,17 @@ public final class GroupShards {
     }
 
     /**
-     * Takes what {@link #encode} wrote in place of what there is; the staged rows come back with the node's stores.
+     * Replaces the contents with state written by {@link #encode}. Staged rows are restored separately, with the
+     * node's stores.
      *
-     * @throws IllegalArgumentException if it is of another version or of another number of shards
+     * @throws IllegalArgumentException if the format version or shard count does not match
      */
     public void decode(DirectBuffer state, int offset, int length) {
         Bytes in = new Bytes(state, offset, length);
         in.requireVersion(VERSION, "shards");
         int count = in.getInt();
         if (count != owned.length) {
-            throw new IllegalArgumentException("state of " + count + " shards, the cluster has " + owned.length);
+            throw new IllegalArgumentException("saved state has " + count + " shards, but the cluster has " + owned.length);
         }
         int[] moved = new int[count];
         for (int shard = 0; shard < count; shard++) {
@@ -398,7 +408,7 @@ public final class GroupShards {
         }
     }
 
-    /** Returns everything that a coordinator asks for. */
+    /** Returns the shard's complete migration state for the coordinator. */
     public ShardViews views(int shard) {
         return new ShardViews(source(shard), destination(shard), cursor(shard));
     }

@@ -12,36 +12,38 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * A shard on its way, as its group last knew it: for coordinators on other threads and on other nodes.
+ * Immutable snapshot of a group's migration state for one shard, for coordinators on other threads or nodes.
  *
  * <pre>
- * Views v1, little-endian; a holding is int owner, then exporting, sealedFor, sealedIndex, staging, stagedIndex, closedThrough
- * offset  size  field          meaning
- *      0     4  version        1
- *      4    52  source         holding
- *     56     4  isOverfull     1 if more changed than is remembered
- *     60    24  sealed         rows, high and low of the digest
- *     84     4  awaitsPurge    1 while rows of a shard that was handed over are there
- *     88    52  destination    holding
- *    140     4  rounds         that ended
- *    144     8  lastRoundRows  of the last of them
- *    152     4  check          0 pending, 1 equal, 2 different
- *    156    20  cursor         long stagedIndex, long attempt, int nextNumber
+ * Views v1, little-endian
+ * offset  size  field           meaning
+ *      0     4  version         1
+ *      4    52  source          ownership state
+ *     56     4  hasOverflowed   1 if the change set exceeded its limit
+ *     60    24  sealedDigest    long rows, long high, long low
+ *     84     4  isPurgePending  1 if the rows of a released shard are not yet deleted
+ *     88    52  destination     ownership state
+ *    140     4  rounds          completed copy rounds
+ *    144     8  lastRoundRows   rows in the last completed round
+ *    152     4  verification    0 pending, 1 equal, 2 different
+ *    156    20  cursor          long stagedIndex, long attempt, int nextSequence
+ *
+ * ownership state: int owner, then longs exporting, sealedFor, sealedIndex, staging, stagedIndex, closedThrough
  * </pre>
  *
- * @param source      of the shard as a source
- * @param destination of the shard as a destination
- * @param cursor      where its copy stands
+ * @param source source-side state
+ * @param destination destination-side state
+ * @param cursor copy position at the destination
  */
 public record ShardViews(SourceView source, DestinationView destination, ChunkCursor cursor) {
-    /** Bytes of an encoded view. */
+    /** Encoded size in bytes. */
     public static final int ENCODED_BYTES = 176;
 
     private static final int VERSION = 1;
     private static final int CHECK_OFFSET = 152;
     private static final List<Check> CHECKS = List.of(Check.PENDING, Check.EQUAL, Check.DIFFERENT);
 
-    /** Returns the views as bytes; equal ones give equal bytes. */
+    /** Serializes the views deterministically. */
     public byte[] encode() {
         Bytes out = new Bytes(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
         source.holding().encode(out);
@@ -58,7 +60,7 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
         return out.toArray();
     }
 
-    /** Returns whether bytes are what {@link #encode} of this version writes: another node may be of another one. */
+    /** Returns whether the bytes are in a supported format. The sender may be running a different version. */
     public static boolean isReadable(DirectBuffer buffer, int offset, int length) {
         if (length != ENCODED_BYTES || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != VERSION) {
             return false;
@@ -68,13 +70,13 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is of another version or shape
+     * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public static ShardViews decode(DirectBuffer buffer, int offset, int length) {
         Bytes in = new Bytes(buffer, offset, length);
-        in.requireVersion(VERSION, "views of a shard");
+        in.requireVersion(VERSION, "shard views");
         SourceView source = new SourceView(
                 ShardHolding.decode(in), in.getInt() != 0, ContentDigest.decode(in), in.getInt() != 0);
         DestinationView destination = new DestinationView(

@@ -9,17 +9,18 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A shard that leaves its group: sealed or not, and which points have changed since the export began.
+ * Tracks an outgoing shard's seal state and the points changed since its export started.
  *
- * <p>A round after {@code from} is all points that changed later, as they are when the round reads them; a point that is not there
- * any more is sent as deleted. The first round is all points that are there, and then the same. Nothing is pinned: what
- * changes while a round is read belongs to the next one. What is remembered is bounded; beyond that the export cannot be
- * completed and only an abort helps.
+ * <p>The first copy round sends all points, followed by the changes. Each later round sends the current value of
+ * every point changed since the previous round, or a deletion if the point no longer exists. No snapshot is pinned:
+ * changes made during a round are sent in the next one. The change set is bounded, and the migration must be aborted
+ * if it overflows.
  *
- * <p>Thread: the apply agent's; {@link #forEachChangeAfter} is for any, and gives at least what had changed when it was called.
+ * <p>Confined to the apply thread, except for {@link #forEachChangeAfter}, which is thread-safe and visits at least
+ * the changes recorded before the call.
  */
 final class SourceShard {
-    /** Changed points by their key, each with the index of its last change. */
+    /** Log index of the latest change to each point. */
     private final ConcurrentHashMap<PointKey, Long> changes = new ConcurrentHashMap<>();
 
     private final int maxChanges;
@@ -28,7 +29,7 @@ final class SourceShard {
     private ContentDigest sealed = ContentDigest.EMPTY;
     private boolean awaitsPurge;
 
-    /** A point of any collection. */
+    /** Identifies a point across collections. */
     record PointKey(int collectionId, long idMost, long idLeast) implements Comparable<PointKey> {
         @Override
         public int compareTo(PointKey other) {
@@ -103,7 +104,11 @@ final class SourceShard {
         return applies;
     }
 
-    /** @param withChanges whether to write down what every write changes: the points, and that there were too many */
+    /**
+     * Serializes this state.
+     *
+     * @param withChanges whether to include the change set and overflow flag, which ordinary writes modify
+     */
     void encode(Bytes out, boolean withChanges) {
         holding.encode(out);
         out.putInt(withChanges && overfull ? 1 : 0).putInt(awaitsPurge ? 1 : 0);

@@ -5,25 +5,27 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * Where a destination keeps the rows of one shard that come in, hidden from every search, look-up and count. Part of the
- * replicated state: each replica keeps its own. Thread: the apply agent's.
+ * Stores the rows of incoming shards, invisible to searches, lookups and counts until published. Staged rows are
+ * replicated state, so every replica has its own copy. Confined to the apply thread.
  */
 public interface Staging {
-    /** Makes room for the copy of a shard; what an earlier try has left there goes. */
+    /** Prepares empty storage for a shard, discarding rows left by an earlier migration. */
     void begin(int shard, long migrationId);
 
-    /** Stores and removes what a chunk says. The same chunk, or an older one of the same round, may come again. */
+    /**
+     * Applies a chunk's upserts and deletions. Must tolerate a replay of this or an earlier chunk of the same round.
+     */
     void take(int shard, long migrationId, DirectBuffer rows, int offset, int length);
 
-    /** Returns what the staged rows come to. */
+    /** Returns the digest of the staged rows. */
     ContentDigest digest(int shard, long migrationId);
 
-    /** Makes the staged rows the group's own, all at once for every reader. */
+    /** Atomically makes the staged rows visible to readers. */
     void publish(int shard, long migrationId);
 
-    /** Returns what the rows of shards that were published since this was last asked come to where they are now. */
+    /** Returns the digest of each shard published since the previous call, computed from the group's live stores. */
     Map<Integer, ContentDigest> published();
 
-    /** Throws the copy away. */
+    /** Discards the staged rows. */
     void discard(int shard, long migrationId);
 }

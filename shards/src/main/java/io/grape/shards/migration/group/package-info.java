@@ -1,15 +1,15 @@
 /**
- * What a group holds of a hand-off besides data: the replicated state of a source and of a destination.
+ * Replicated migration state of a source or destination group.
  *
  * <pre>
- *   GroupShards ---- for each shard: owner? sealed? moved where? closed through which migration?
- *     |  SourceShard       while a shard leaves: what was deleted since, and what was sealed
- *     |  DestinationShard  while one comes: how far its chunks are, what comparing has given
- *     '- Staging           the rows that came, hidden; the node keeps them
+ *   GroupShards            per shard: ownership, seal, routing hint and last closed migration
+ *     +- SourceShard       outgoing shard: changed points and the sealed digest
+ *     +- DestinationShard  incoming shard: copy progress and the verification result
+ *     +- StagingArea       received rows, hidden from readers; implemented by the node
  * </pre>
  *
- * <p>Called by the apply agent of the group alone, one command of the log after the other, so all replicas hold the same; what
- * other threads ask is a volatile snapshot. Knows no network, no clock and no rows.
+ * <p>Only the group's apply thread modifies this state, in log order, so it is identical on all replicas. Other
+ * threads read volatile snapshots. This package does not access the network, the clock or stored rows.
  */
 @NullMarked
 package io.grape.shards.migration.group;

@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Five ways in which a store before this one lost data while it moved it, each of which must stay impossible. */
+/** Regression tests for known ways to lose data during a shard migration. */
 class AncestorDefectsTest {
     private static final int SHARD = 3;
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
@@ -70,7 +70,7 @@ class AncestorDefectsTest {
         assertThat(a.drop(SHARD, 1, 1)).isTrue();
 
         assertThat(next())
-                .as("what it owns is not what it checked: a person must look, and the source's rows stay")
+                .as("published rows differ from the verified copy, so the source must keep its rows")
                 .isEqualTo(HandoffStep.ALARM);
     }
 
@@ -113,7 +113,7 @@ class AncestorDefectsTest {
             int shard = table.shardOf(collection, most, least);
             assertThat(shard).isEqualTo(ShardHash.shardOf(ShardHash.hash(collection, most, least), 3));
             assertThat(table.withOwner(SHARD, 1).shardOf(collection, most, least))
-                    .as("a hand-off moves shards between groups, never points between shards")
+                    .as("a migration never changes a point's shard")
                     .isEqualTo(shard);
         }
     }
@@ -126,12 +126,11 @@ class AncestorDefectsTest {
         }
     }
 
-    /** Sealed, or another's: in both cases the answer is a refusal, and nothing was done. */
     @Test
     void whatCannotBeDoneHereIsNeverAnsweredAsDone() {
         begin();
         b.importChunk(chunk(0, 10, 1, 0, true), NOTHING, 0, 0);
-        assertThat(b.access(SHARD)).as("a copy is not the shard").isEqualTo(Access.NOT_OWNED);
+        assertThat(b.access(SHARD)).as("staging a copy does not grant ownership").isEqualTo(Access.NOT_OWNED);
         a.seal(SHARD, 1, 10, ContentDigest.EMPTY);
         assertThat(a.access(SHARD)).isEqualTo(Access.SEALED);
         assertThat(a.timeOut(SHARD, 1)).isFalse();
@@ -182,7 +181,7 @@ class AncestorDefectsTest {
         return new ChunkHeader(1, SHARD, from, to, attempt, number, 0, isEnd, DestinationShard.crc(NOTHING, 0, 0));
     }
 
-    /** Rows that are whatever a test says. */
+    /** Stores no rows and returns the digests configured by the test. */
     private static final class Rows implements Staging {
         private ContentDigest published = ContentDigest.EMPTY;
         private boolean discarded;

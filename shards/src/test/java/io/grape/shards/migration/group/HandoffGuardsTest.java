@@ -8,8 +8,8 @@ import io.grape.shards.migration.MigrationRecord.State;
 import org.junit.jupiter.api.Test;
 
 /**
- * The states that nodes run, with rows and a hostile network: thousands of schedules with all guards, and for each guard one in
- * which its absence does harm.
+ * Runs the production migration state machines under random schedules and an unreliable network. Every schedule must
+ * be safe with all guards, and disabling any guard must make some schedule fail.
  */
 class HandoffGuardsTest {
     private static final int SCHEDULES = 500;
@@ -23,13 +23,13 @@ class HandoffGuardsTest {
             HandoffWorld world = new HandoffWorld(seed, HandoffGuards.ALL, true);
             assertThat(run(world)).as("seed %d", seed).isEmpty();
             world.complete();
-            assertThat(world.violation()).as("seed %d, at its end", seed).isEmpty();
-            assertThat(world.leftovers()).as("seed %d, at its end", seed).isEmpty();
+            assertThat(world.violation()).as("seed %d, after completion", seed).isEmpty();
+            assertThat(world.leftovers()).as("seed %d, after completion", seed).isEmpty();
             commits += world.commits();
             aborts += world.aborts();
         }
-        assertThat(commits).as("shards that moved").isGreaterThan(SCHEDULES / 4);
-        assertThat(aborts).as("shards that stayed").isGreaterThan(SCHEDULES / 10);
+        assertThat(commits).as("committed migrations").isGreaterThan(SCHEDULES / 4);
+        assertThat(aborts).as("aborted migrations").isGreaterThan(SCHEDULES / 10);
     }
 
     @Test
@@ -112,7 +112,7 @@ class HandoffGuardsTest {
         });
     }
 
-    /** The digests would catch some of it; a guard is looked at without this second net. */
+    /** Runs without digest verification, which would mask some missing guards. */
     private static void assertUnsafe(HandoffGuards guards) {
         for (long seed = 0; seed < 20 * SCHEDULES; seed++) {
             HandoffWorld world = new HandoffWorld(seed, guards, false);
@@ -120,7 +120,7 @@ class HandoffGuardsTest {
                 return;
             }
         }
-        throw new AssertionError("no schedule does harm without this guard");
+        throw new AssertionError("no schedule violated an invariant with this guard disabled");
     }
 
     private static String end(HandoffWorld world) {

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Two groups, group 0, clients, senders of chunks and any number of coordinators, under one seed. Whatever was ever sent may
- * arrive at any later time, any number of times, or never; a group may lose all that it did not write down, at any time.
+ * Seeded simulation of two data groups, the metadata group, clients, chunk senders and any number of coordinators.
+ * Messages can be delayed, duplicated or lost, and a group can crash and lose its non-durable state at any time.
  */
 final class HandoffWorld {
     private static final int SHARD = 0;
@@ -41,11 +41,15 @@ final class HandoffWorld {
     private int commits;
     private int aborts;
 
-    /** What a coordinator saw at one moment; it may act on it much later. */
+    /** State observed by a coordinator, which may act on it long after it has become stale. */
     private record Seen(
             MigrationTable.Entry entry, SourceView source, DestinationView destination, ChunkCursor cursor) {}
 
-    /** @param comparesDigests false takes the second net away, so that a guard is seen alone */
+    /**
+     * Creates a simulation.
+     *
+     * @param comparesDigests false disables digest verification so that a guard is tested in isolation
+     */
     HandoffWorld(long seed, HandoffGuards guards, boolean comparesDigests) {
         this.random = new SplittableRandom(seed);
         this.guards = guards;
@@ -70,7 +74,7 @@ final class HandoffWorld {
         return aborts;
     }
 
-    /** One thing happens. */
+    /** Executes one random event. */
     void step() {
         switch (random.nextInt(16)) {
             case 0, 1 -> write(random.nextInt(2));
@@ -90,7 +94,7 @@ final class HandoffWorld {
         }
     }
 
-    /** What was sent last comes at once, mostly. */
+    /** Delivers the latest message with probability 5/6. */
     private void arrive() {
         if (!sent.isEmpty() && random.nextInt(6) != 0) {
             sent.get(sent.size() - 1).run();
@@ -116,7 +120,7 @@ final class HandoffWorld {
         }
     }
 
-    /** What is not written down is gone; rows and staged rows are. */
+    /** Restarts a group and the metadata group from their serialized state. Live and staged rows survive. */
     private void crash(int which) {
         byte[] state = groups[which].encode();
         groups[which] = new GroupShards(1, 3, stores[which], guards);
@@ -152,7 +156,7 @@ final class HandoffWorld {
 
     private void act(boolean giveUp) {
         if (!seen.isEmpty()) {
-            // Mostly of late, but any coordinator may wake up with what it saw long ago.
+            // Usually act on the latest observation, but sometimes on a stale one.
             int at = random.nextInt(8) == 0 ? random.nextInt(seen.size()) : seen.size() - 1;
             command(seen.get(at), giveUp);
         }
@@ -209,8 +213,8 @@ final class HandoffWorld {
     }
 
     /**
-     * What nobody should do: a source's timer fires, a copy is compared early, a destination that is only ready is told to own, and
-     * one that owns to take writes before the source has let go.
+     * Issues a command that the guards must reject if premature: unseal on timeout, verify, take ownership or open
+     * for writes.
      */
     private void mischief() {
         MigrationTable.Entry entry = migrations.of(SHARD);
@@ -236,7 +240,7 @@ final class HandoffWorld {
         }
     }
 
-    /** Reads the source's rows one by one, while they change. */
+    /** Copies the source's rows one at a time, concurrently with writes. */
     private final class Sender {
         private final int from;
         private final int to;
@@ -294,7 +298,7 @@ final class HandoffWorld {
     private void send() {
         if (!senders.isEmpty()) {
             Sender sender = senders.get(senders.size() - 1 - random.nextInt(Math.min(2, senders.size())));
-            // A source that has nothing of the export any more has nothing to read.
+            // Stop the sender if the source is no longer exporting.
             boolean exports = groups[sender.from].source(SHARD).holding().exporting() == sender.migrationId;
             if (!exports || !sender.next()) {
                 senders.remove(sender);
@@ -311,7 +315,7 @@ final class HandoffWorld {
         }
     }
 
-    /** Without any fault a coordinator that knows nothing brings it to its end. */
+    /** Drives the migration to completion with a new coordinator and no faults. */
     void complete() {
         for (int i = 0; i < 200; i++) {
             MigrationTable.Entry entry = migrations.of(SHARD);
@@ -321,7 +325,7 @@ final class HandoffWorld {
             senders.clear();
             HandoffStep step = command(see(entry), false);
             if (step == HandoffStep.ALARM) {
-                throw new IllegalStateException("the destination owns other rows than it checked");
+                throw new IllegalStateException("the destination's published rows differ from the verified copy");
             }
             sent.get(sent.size() - 1).run();
             while (!senders.isEmpty()) {
@@ -334,7 +338,7 @@ final class HandoffWorld {
         throw new IllegalStateException("not finished after 200 steps: " + see(migrations.of(SHARD)));
     }
 
-    /** Returns what is wrong, or an empty text. */
+    /** Returns a description of a violated safety invariant, or an empty string. */
     String violation() {
         int owners = 0;
         boolean kept = false;
@@ -345,27 +349,27 @@ final class HandoffWorld {
             if (groups[i].access(SHARD) == Access.OWNED) {
                 owners++;
                 if (!data.equals(acknowledged)) {
-                    return "an owner serves other data than what was acknowledged";
+                    return "owner's data differs from the acknowledged writes";
                 }
             } else if (groups[i].access(SHARD) == Access.SEALED && !data.equals(acknowledged)) {
-                old = "a group answers reads without the newest writes";
+                old = "a group serves stale reads";
             }
         }
         if (owners > 1) {
             return "two groups own the shard";
         }
-        return kept ? old : "acknowledged writes are nowhere";
+        return kept ? old : "acknowledged writes were lost";
     }
 
-    /** Returns what is wrong once everything has come to its end, or an empty text. */
+    /** Returns a description of incomplete cleanup after the migration has finished, or an empty string. */
     String leftovers() {
         int owner = table.groupOf(SHARD);
         if (groups[owner].access(SHARD) != Access.OWNED) {
-            return "nobody serves the shard";
+            return "the owner does not accept writes";
         }
         if (!stores[1 - owner].data.isEmpty()) {
-            return "rows are left where the shard is not";
+            return "rows remain on the non-owner";
         }
-        return stores[0].staged.isEmpty() && stores[1].staged.isEmpty() ? "" : "a copy is left";
+        return stores[0].staged.isEmpty() && stores[1].staged.isEmpty() ? "" : "staged rows were not discarded";
     }
 }

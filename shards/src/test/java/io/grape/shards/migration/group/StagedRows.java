@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A group's rows of the shard, and those that are coming in. */
+/** In-memory store of a simulated group's live and staged rows. */
 final class StagedRows implements Staging {
     private final boolean comparesDigests;
 
@@ -21,12 +21,16 @@ final class StagedRows implements Staging {
     long index;
     private int published;
 
-    /** @param comparesDigests false makes every digest the same, so that a guard is seen alone */
+    /**
+     * Creates an empty store.
+     *
+     * @param comparesDigests false makes all digests equal so that a guard is tested in isolation
+     */
     StagedRows(boolean comparesDigests) {
         this.comparesDigests = comparesDigests;
     }
 
-    /** Rows on their way: (point, content), a content of 0 deletes. */
+    /** A sequence of (point, content) pairs. A content of 0 denotes a deletion. */
     static final class Chunk {
         private final List<Long> words = new ArrayList<>();
 

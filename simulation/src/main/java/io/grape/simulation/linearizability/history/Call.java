@@ -1,19 +1,19 @@
 package io.grape.simulation.linearizability.history;
 
-/** What a client asked for. */
+/** A client's request on one point. */
 public sealed interface Call {
-    /** Expected version of a write that has no condition. */
+    /** Expected version of an unconditional write. */
     long ANY_VERSION = Long.MIN_VALUE;
 
-    /** Expected version of a write on a point that must not exist; also the version that a read finds if there is none. */
+    /** Version of an absent point. As an expected version, it requires that the point does not exist. */
     long ABSENT_VERSION = -1;
 
-    /** A write: it may change the point. */
+    /** A call that may modify the point. */
     sealed interface Write extends Call {
         /** Returns the version that the point must have: {@link #ANY_VERSION}, {@link #ABSENT_VERSION} or a log index. */
         long expectedVersion();
 
-        /** Tells whether the write is made only if the point has the expected version: compare-and-set. */
+        /** Returns whether the write is a compare-and-set on the point's version. */
         default boolean isConditional() {
             return expectedVersion() != ANY_VERSION;
         }
@@ -22,26 +22,26 @@ public sealed interface Call {
     /**
      * Inserts or replaces the point.
      *
-     * @param value           stands for vector and payload, such as a hash of both; histories whose writes all have
-     *                        different values are the sharpest
-     * @param expectedVersion condition
+     * @param value represents the vector and payload, for example as a hash; unique values give the strongest check
+     * @param expectedVersion version precondition
      */
     record Upsert(long value, long expectedVersion) implements Write {}
 
     /**
-     * Removes the point; an absent one is not an error.
+     * Deletes the point. Deleting an absent point succeeds.
      *
-     * @param expectedVersion condition
+     * @param expectedVersion version precondition
      */
     record Delete(long expectedVersion) implements Write {}
 
-    /** A read at consistency {@code linearizable}: at least as new as all that was over before it began. */
+    /** A linearizable read, which observes every operation that completed before it started. */
     record Read() implements Call {}
 
     /**
-     * A read at consistency {@code at least position} or {@code local}: it may be stale, and says which position it saw.
+     * A possibly stale read at consistency {@code AT_LEAST_POSITION} or {@code LOCAL}. Its response reports the
+     * position observed.
      *
-     * @param minPosition the position asked for; 0 for {@code local}
+     * @param minPosition minimum requested position; 0 for {@code LOCAL}
      */
     record ReadAt(long minPosition) implements Call {}
 }

@@ -3,17 +3,20 @@ package io.grape.simulation.linearizability.history;
 import java.util.List;
 
 /**
- * What all clients of one collection did and were told. The collection was empty at the start.
+ * All client operations on one initially empty collection.
  *
- * @param positions  what the positions in answers mean
- * @param operations by id
+ * @param positions how to interpret the positions in responses
+ * @param operations operations ordered by id
  */
 public record History(Positions positions, List<Operation> operations) {
-    /** What the position in an answer means. */
+    /** The meaning of the position in a response. */
     public enum Positions {
-        /** The answer is the state at the position: nothing older, nothing newer. */
+        /** The response reflects exactly the state at the position. */
         EXACT,
-        /** The answer holds all that was written up to the position, and perhaps more: reads that race with the apply thread. */
+        /**
+         * The response reflects all writes up to the position, and possibly later ones if the read raced with the
+         * apply thread.
+         */
         AT_LEAST
     }
 

@@ -6,10 +6,10 @@ import java.util.List;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Takes down calls and answers as rows of numbers; allocates only when its array grows. Objects are made by
- * {@link #history}.
+ * Records calls and responses in a flat array of longs. Recording allocates only when the array grows;
+ * {@link #history} creates the objects.
  *
- * <p>One thread at a time. Threads that record each have a recorder of their own, and {@link #merge} joins them.
+ * <p>Not thread-safe. Use one recorder per thread and combine them with {@link #merge}.
  */
 public final class HistoryRecorder {
     private static final int CLIENT = 0;
@@ -43,7 +43,9 @@ public final class HistoryRecorder {
     private final LongArrayList rows;
 
     /**
-     * @param expectedOperations rows to make room for at once
+     * Creates a recorder.
+     *
+     * @param expectedOperations initial capacity in operations
      */
     public HistoryRecorder(int expectedOperations) {
         rows = new LongArrayList(Math.multiplyExact(Math.max(1, expectedOperations), ROW_LENGTH), Long.MIN_VALUE);
@@ -96,12 +98,12 @@ public final class HistoryRecorder {
         end(id, WRITTEN, version, changed, 0, at);
     }
 
-    /** Records that a write was refused for the point's version; see {@link Outcome.Mismatch}. */
+    /** Records that a write was rejected with a version mismatch; see {@link Outcome.Mismatch}. */
     public void mismatch(int id, long currentVersion, long at) {
         end(id, MISMATCH, currentVersion, 0, 0, at);
     }
 
-    /** Records that an operation certainly has no effect. */
+    /** Records that an operation definitely had no effect. */
     public void failed(int id, long at) {
         end(id, FAILED, 0, 0, 0, at);
     }
@@ -119,7 +121,7 @@ public final class HistoryRecorder {
     private void end(int id, int outcome, long first, long second, long third, long at) {
         int row = id * ROW_LENGTH;
         if (rows.getLong(row + OUTCOME) != UNKNOWN) {
-            throw new IllegalStateException("operation " + id + " was answered before");
+            throw new IllegalStateException("operation " + id + " has already completed");
         }
         rows.setLong(row + OUTCOME, outcome);
         rows.setLong(row + OUTCOME_FIRST, first);
@@ -128,19 +130,19 @@ public final class HistoryRecorder {
         rows.setLong(row + RETURNED_AT, at);
     }
 
-    /** Forgets everything and keeps the memory. */
+    /** Removes all operations, retaining the allocated capacity. */
     public void clear() {
         rows.clear();
     }
 
-    /** Returns what was recorded so far; calls without an answer have an unknown outcome. */
+    /** Returns the history recorded so far. Calls without a response have an unknown outcome. */
     public History history(History.Positions positions) {
         List<Operation> operations = new ArrayList<>(size());
         addTo(operations);
         return new History(positions, operations);
     }
 
-    /** Joins what several threads recorded; their clocks must be one. Ids are given anew, recorder after recorder. */
+    /** Merges recorders that used the same clock. Operation ids are reassigned in recorder order. */
     public static History merge(History.Positions positions, HistoryRecorder... recorders) {
         List<Operation> operations = new ArrayList<>();
         Arrays.stream(recorders).forEach(recorder -> recorder.addTo(operations));

@@ -6,7 +6,7 @@ public final class HistoryWriter {
 
     private HistoryWriter() {}
 
-    /** Returns a call as it stands in a line. */
+    /** Returns the text form of a call. */
     public static String describe(Call call) {
         return switch (call) {
             case Call.Upsert upsert -> "upsert " + upsert.value() + " if " + condition(upsert.expectedVersion());
@@ -16,7 +16,7 @@ public final class HistoryWriter {
         };
     }
 
-    /** Returns an outcome as it stands in a line. */
+    /** Returns the text form of an outcome. */
     public static String describe(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unknown _ -> "unknown";

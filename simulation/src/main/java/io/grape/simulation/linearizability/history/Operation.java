@@ -1,32 +1,32 @@
 package io.grape.simulation.linearizability.history;
 
 /**
- * One operation of a client on one point.
+ * One client operation on one point.
  *
- * @param id         place in the order of calls as recorded: 0, 1, 2 ...
- * @param client     who called
- * @param key        the point
- * @param call       what was asked
- * @param invokedAt  time of the call
- * @param outcome    how it ended
- * @param returnedAt time of the answer; {@link #NEVER} while the outcome is unknown
+ * @param id zero-based sequence number in recording order
+ * @param client id of the calling client
+ * @param key id of the point
+ * @param call the request
+ * @param invokedAt time of the call
+ * @param outcome the result
+ * @param returnedAt time of the response; {@link #NEVER} if the outcome is unknown
  */
 public record Operation(
         int id, long client, PointKey key, Call call, long invokedAt, Outcome outcome, long returnedAt) {
-    /** Return time of an operation that has no answer. */
+    /** Return time of an operation without a response. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Refuses an answer that does not fit the call, and an answer from before the call. */
+    /** Validates that the outcome matches the call type and does not precede the call. */
     public Operation {
         if (outcome instanceof Outcome.Unknown) {
             returnedAt = NEVER;
         }
         if (returnedAt < invokedAt) {
             throw new IllegalArgumentException(
-                    "operation " + id + " was answered at " + returnedAt + ", before its call at " + invokedAt);
+                    "operation " + id + " returned at " + returnedAt + ", before its call at " + invokedAt);
         }
         if (!fits(call, outcome)) {
-            throw new IllegalArgumentException("operation " + id + ": " + call + " cannot end as " + outcome);
+            throw new IllegalArgumentException("operation " + id + ": " + call + " cannot have outcome " + outcome);
         }
     }
 
@@ -39,7 +39,7 @@ public record Operation(
         };
     }
 
-    /** Tells whether an answer came, so that the operation took its effect before {@link #returnedAt}. */
+    /** Returns whether the outcome is known, in which case any effect occurred before {@link #returnedAt}. */
     public boolean isAnswered() {
         return !(outcome instanceof Outcome.Unknown);
     }

@@ -1,26 +1,29 @@
 package io.grape.simulation.linearizability.history;
 
-/** How an operation ended. */
+/** The result of an operation, as observed by the client. */
 public sealed interface Outcome {
-    /** In place of a number that the reply did not name. */
+    /** Placeholder for a value that the response did not include. */
     long NOT_SAID = Long.MIN_VALUE;
 
-    /** No answer, or one that leaves it open. The operation may take effect once at any time after its call, or never. */
+    /** There was no conclusive response. The operation takes effect at most once, at any time after its call. */
     record Unknown() implements Outcome {}
 
-    /** It certainly had and will have no effect: it never left the client, or was refused for another reason than its version. */
+    /**
+     * The operation definitely has no effect: it was never sent, or was rejected for a reason other than a version
+     * mismatch.
+     */
     record Failed() implements Outcome {}
 
     /**
      * The write was applied.
      *
-     * @param version log index that applied it, or {@link #NOT_SAID}
-     * @param changed points that it changed, 0 or 1, or {@link #NOT_SAID}; a delete that found nothing has 0
+     * @param version log index of the write, or {@link #NOT_SAID}
+     * @param changed number of points changed (1, or 0 for a delete of an absent point), or {@link #NOT_SAID}
      */
     record Written(long version, long changed) implements Outcome {}
 
     /**
-     * The write was refused because the point has another version than the expected one.
+     * The write was rejected because the point did not have the expected version.
      *
      * @param currentVersion the point's version, {@link Call#ABSENT_VERSION}, or {@link #NOT_SAID}
      */
@@ -29,16 +32,16 @@ public sealed interface Outcome {
     /**
      * The read found the point.
      *
-     * @param version  log index of the write that stored it, or {@link #NOT_SAID}
-     * @param value    as in {@link Call.Upsert}, or {@link #NOT_SAID}: a search names versions only
-     * @param position position that the answer saw, or {@link #NOT_SAID}
+     * @param version log index of the write that stored it, or {@link #NOT_SAID}
+     * @param value see {@link Call.Upsert}; {@link #NOT_SAID} for a search, which reports only versions
+     * @param position position that the read observed, or {@link #NOT_SAID}
      */
     record Found(long version, long value, long position) implements Outcome {}
 
     /**
-     * The read found no such point.
+     * The read did not find the point.
      *
-     * @param position position that the answer saw, or {@link #NOT_SAID}
+     * @param position position that the read observed, or {@link #NOT_SAID}
      */
     record Missing(long position) implements Outcome {}
 }

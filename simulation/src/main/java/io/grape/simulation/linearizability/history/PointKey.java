@@ -1,9 +1,9 @@
 package io.grape.simulation.linearizability.history;
 
 /**
- * The id of a point: what a history is partitioned by.
+ * A 128-bit point id, used to partition a history.
  *
- * @param most  upper 64 bits; zero for numeric ids
+ * @param most upper 64 bits; zero for numeric ids
  * @param least lower 64 bits
  */
 public record PointKey(long most, long least) {

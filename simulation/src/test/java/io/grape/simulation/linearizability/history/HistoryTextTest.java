@@ -38,11 +38,11 @@ class HistoryTextTest {
         HistoryRecorder recorder = new HistoryRecorder(1);
         int read = recorder.read(1, 0, 1, 10);
         recorder.missing(read, 3, 9);
-        assertThatThrownBy(() -> recorder.missing(read, 3, 11)).hasMessageContaining("answered before");
+        assertThatThrownBy(() -> recorder.missing(read, 3, 11)).hasMessageContaining("already completed");
         assertThatThrownBy(() -> recorder.history(History.Positions.EXACT)).hasMessageContaining("before its call");
         recorder.clear();
         recorder.found(recorder.upsert(1, 0, 1, 5, Call.ANY_VERSION, 1), 1, 1, 1, 2);
-        assertThatThrownBy(() -> recorder.history(History.Positions.EXACT)).hasMessageContaining("cannot end as");
+        assertThatThrownBy(() -> recorder.history(History.Positions.EXACT)).hasMessageContaining("cannot have outcome");
     }
 
     @Test

@@ -5,22 +5,22 @@ import io.grape.vectors.kernel.Species;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Scores many points for one vector. */
+/** SIMD kernel that scores a vector against many centroids. */
 public final class CentreScores {
     private static final VectorSpecies<Float> FLOATS = Species.of(float.class);
     private static final int LANES = FLOATS.length();
 
-    /** Points of a turn of the loop: four sums at once, so that none waits for the one before. */
+    /** Each iteration uses four independent accumulators to hide FMA latency. */
     private static final int TURN = 4 * LANES;
 
     private CentreScores() {}
 
     /**
-     * Takes the inner product with each point from what is known of it.
+     * Computes {@code bias - <vector, centroid>} for each centroid.
      *
-     * @param components of the points, the first one of all before the second one of all
-     * @param known      a number for each point, of which there are a multiple of 64
-     * @param scores     takes as many
+     * @param components centroid coordinates in dimension-major order
+     * @param known one bias per centroid; the length must be a multiple of 64
+     * @param scores receives one score per centroid
      */
     @HotPath
     public static void score(float[] vector, float[] components, float[] known, float[] scores) {

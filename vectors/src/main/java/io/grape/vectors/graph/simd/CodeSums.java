@@ -10,10 +10,12 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Products of 4-bit levels, four to a word, with the levels of a query: 16-bit lanes hold the sum of eight.
+ * SIMD dot products between packed 4-bit codes and a quantized query. A 16-bit lane can hold the sum of eight
+ * products.
  *
- * <p>The weights of the four nibbles of a vector of words lie in four vectors behind each other. No nibble is masked: a word that is
- * shifted to one has the higher ones in it, sixteen times each, and the next weight is less by that much. What overflows 16 bits on the way cancels.
+ * <p>Each block of code words has four consecutive SIMD vectors of weights, one per nibble. Nibbles are not masked: a
+ * shifted word still contains the next nibble multiplied by 16, and the next weight is reduced to compensate.
+ * Intermediate 16-bit overflows cancel out.
  */
 public final class CodeSums {
     private static final VectorSpecies<Short> SHORTS = Species.of(short.class);
@@ -25,12 +27,12 @@ public final class CodeSums {
     private CodeSums() {}
 
     /**
-     * Codes whose levels one vector holds: the weights stay in registers.
+     * Scores codes that fit in one SIMD vector, keeping the weights in registers.
      *
      * @param weightsOfAll address of the weights
-     * @param addresses   of the codes
-     * @param levelOffset of the levels in a code
-     * @param sums        takes one for each code
+     * @param addresses addresses of the codes
+     * @param levelOffset offset of the 4-bit data within a code
+     * @param sums receives one dot product per code
      */
     @HotPath
     public static void ofShort(long weightsOfAll, long[] addresses, int levelOffset, int count, int[] sums) {
@@ -54,13 +56,14 @@ public final class CodeSums {
     }
 
     /**
-     * Two codes at once, which share the loads of the weights; of an odd number the last one twice. Written out, because a vector that
-     * is handed to a method which the compiler does not inline becomes an object: it was seen to, a hundred bytes a code.
+     * Scores longer codes in pairs that share the weight loads. If the count is odd, the last code is scored twice.
+     * The loop body is inlined by hand, because passing a SIMD vector to a method that C2 does not inline allocates
+     * it on the heap.
      *
      * @param weightsOfAll address of the weights
-     * @param vectors   of a code's levels
-     * @param addresses of the codes, and room for one more
-     * @param sums      takes one for each code, and one more
+     * @param vectors number of SIMD vectors per code
+     * @param addresses addresses of the codes, with capacity for {@code count + 1}
+     * @param sums receives one dot product per code, with capacity for {@code count + 1}
      */
     @HotPath
     public static void ofLong(

@@ -7,23 +7,23 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Rounds components to whole steps, by adding a number that leaves a float no bits behind the point. */
+/** SIMD kernel that quantizes a query. It rounds by adding a magic constant that discards a float's fraction. */
 public final class LevelRounding {
     private static final VectorSpecies<Float> SPECIES = Species.of(float.class);
     private static final VectorSpecies<Integer> INTS = Species.of(int.class);
 
     private LevelRounding() {}
 
-    /** Returns how many components {@link #round} takes of so many. */
+    /** Returns how many of {@code length} elements {@link #round} can process. */
     @HotPath
     public static int bound(int length) {
         return SPECIES.loopBound(length);
     }
 
     /**
-     * Writes the levels of the first components and returns their sum.
+     * Quantizes the first {@code count} elements into {@code levels} and returns their sum.
      *
-     * @param count {@link #bound} of the length
+     * @param count the result of {@link #bound}
      * @param magic 1.5 * 2^23
      */
     @HotPath

@@ -7,16 +7,16 @@ import java.nio.ByteOrder;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Copies lists of edges without the highest bit; vectors spare the checks of single reads. */
+/** SIMD kernel that copies a neighbor list without per-element bounds checks. */
 public final class LinkLoads {
     private static final VectorSpecies<Integer> INTS = Species.of(int.class);
 
     private LinkLoads() {}
 
     /**
-     * Copies ints without their highest bits; each is read whole if it is aligned.
+     * Copies ints and clears the top bit of each. Aligned ints do not tear.
      *
-     * @param count a multiple of 16
+     * @param count number of ints, a multiple of 16
      */
     @HotPath
     public static void copy(MemorySegment memory, long offset, int[] into, int count) {

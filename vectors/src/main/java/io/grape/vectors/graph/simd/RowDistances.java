@@ -8,7 +8,10 @@ import java.nio.ByteOrder;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Squared distances of rows. Sums are folded in a fixed order, because edges are chosen by them, and replicas choose the same ones. */
+/**
+ * SIMD kernels for squared distances between rows. Lanes are summed in a fixed order so that replicas select the same
+ * edges.
+ */
 public final class RowDistances {
     private static final VectorSpecies<Float> SPECIES = Species.of(float.class);
     private static final int STEP = SPECIES.vectorByteSize();
@@ -16,7 +19,7 @@ public final class RowDistances {
 
     private RowDistances() {}
 
-    /** Returns {@code |a - ratio * b|^2}: one multiplication for a component instead of two. */
+    /** Returns {@code |a - ratio * b|^2}, using one multiplication per dimension for scaling instead of two. */
     @HotPath
     public static float byRatio(long a, long b, float ratio, int bytes) {
         FloatVector negated = FloatVector.broadcast(SPECIES, -ratio);

@@ -9,24 +9,28 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Compares lower bounds of squared distances, from sums of a scan of signs, with a threshold. */
+/**
+ * SIMD kernel that converts binary code dot products to lower bounds on squared distance and filters them by a
+ * threshold.
+ */
 public final class SignBounds {
     private static final VectorSpecies<Float> FLOATS = Species.of(float.class);
     private static final VectorSpecies<Integer> INTS = Species.of(int.class);
     private static final int LANES = FLOATS.length();
-    /** As many lanes, of half the width. */
+    /** Species of shorts with the same lane count as {@link #FLOATS}. */
     private static final VectorSpecies<Short> SUMS =
             VectorSpecies.of(short.class, VectorShape.forBitSize(FLOATS.vectorBitSize() / 2));
 
     private SignBounds() {}
 
     /**
-     * Picks the rows whose bound {@code offset - factor * (scale * sum + shift)} is not above a threshold; what cannot be compared is picked.
+     * Selects the rows whose bound {@code offset - factor * (scale * sum + shift)} is at most the threshold or is
+     * NaN.
      *
-     * @param sums   16 bits without sign
-     * @param count  of the rows, a multiple of 32
-     * @param picked takes the places of those picked, rising
-     * @return how many
+     * @param sums unsigned 16-bit dot products
+     * @param count number of rows, a multiple of 32
+     * @param picked receives the selected indexes in ascending order
+     * @return the number of rows selected
      */
     @HotPath
     public static int pick(

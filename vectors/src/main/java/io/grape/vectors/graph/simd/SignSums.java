@@ -10,7 +10,7 @@ import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Products of signs with a query in three planes of bits, as sums of counted bits. */
+/** SIMD dot products between binary codes and a query stored as three bit planes, computed with popcounts. */
 public final class SignSums {
     private static final VectorSpecies<Long> LONGS = Species.of(long.class);
     private static final VectorSpecies<Integer> INTS = Species.of(int.class);
@@ -19,7 +19,7 @@ public final class SignSums {
 
     private SignSums() {}
 
-    /** Returns one bit of 64 levels. */
+    /** Packs bit {@code plane} of 64 consecutive values into a word. */
     @HotPath
     public static long bits(int[] levels, int first, int plane) {
         long bits = 0;
@@ -31,10 +31,10 @@ public final class SignSums {
     }
 
     /**
-     * Writes the products of the query with the signs at some addresses.
+     * Computes the dot product of the query with the binary code at each address.
      *
-     * @param planes     address of the three planes, the lowest bits first
-     * @param planeBytes a multiple of a vector's bytes
+     * @param planes address of the three bit planes, least significant first
+     * @param planeBytes size of a plane, a multiple of the SIMD width
      */
     @HotPath
     public static void products(long planes, int planeBytes, long[] addresses, int count, long[] products) {
@@ -44,7 +44,7 @@ public final class SignSums {
         }
     }
 
-    /** Adds the products of one vector of the signs; that of the query stays in registers. */
+    /** Accumulates one SIMD block of every code, keeping the query planes in registers. */
     @HotPath
     private static void add(long planes, int planeBytes, int at, long[] addresses, int count, long[] products) {
         LongVector ones = load(planes + at);

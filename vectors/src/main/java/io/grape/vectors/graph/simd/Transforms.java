@@ -6,7 +6,7 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Sums and differences of a Walsh-Hadamard transform: of lanes within a vector, or of two vectors. */
+/** SIMD butterfly stages of the Walsh-Hadamard transform. */
 public final class Transforms {
     private static final VectorSpecies<Float> SPECIES = Species.of(float.class);
     private static final int LANES = SPECIES.length();
@@ -15,13 +15,17 @@ public final class Transforms {
 
     private Transforms() {}
 
-    /** Returns the distance from which on {@link #vectors} is for: below, {@link #lanes}. */
+    /** Returns the SIMD lane count, which is the smallest stride that {@link #vectors} supports. */
     @HotPath
     public static int lanes() {
         return LANES;
     }
 
-    /** Sums and differences at the distance {@code 1 << level} of what lies within {@code power} components, a multiple of a vector. */
+    /**
+     * Runs the butterfly stage with stride {@code 1 << level} between the lanes of each SIMD vector.
+     *
+     * @param power transform size, a multiple of the lane count
+     */
     @HotPath
     public static void lanes(float[] vector, int start, int power, int level) {
         VectorShuffle<Float> partners = PARTNERS[level];
@@ -33,8 +37,8 @@ public final class Transforms {
     }
 
     /**
-     * Sums and differences at the distance {@code half} of what lies within {@code power} components. One loop for all blocks: to enter one
-     * costs more than the few turns of a block.
+     * Runs the butterfly stage with stride {@code half} between SIMD vectors. Uses a single flat loop, because
+     * setting up an inner loop per block would cost more than its few iterations.
      */
     @HotPath
     public static void vectors(float[] vector, int start, int power, int half) {
@@ -57,7 +61,7 @@ public final class Transforms {
         return partners;
     }
 
-    /** For each level one or minus one a lane: the second of two partners becomes their difference. */
+    /** Returns the sign of each lane at each stage: +1 for the first lane of a pair, and -1 for the second. */
     private static float[] sides() {
         float[] sides = new float[Integer.numberOfTrailingZeros(LANES) * LANES];
         for (int i = 0; i < sides.length; i++) {

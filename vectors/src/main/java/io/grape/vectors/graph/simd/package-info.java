@@ -1,12 +1,14 @@
 /**
- * The inner loops of the graph on the Vector API, and nothing else: who calls them has a loop of its own that gives the same numbers, for
- * processes that have no vectors, or not yet.
+ * Vector API kernels for the graph index. Callers that must work without SIMD have scalar fallbacks that give
+ * identical results.
  *
- * <p>A sum that a loop carries is the argument of an operation, never its receiver ({@code sum = part.add(sum)}): the compiler would know its class from a
- * profile only, and where that is not ripe every vector becomes an object for good. The same holds for the kernels.
+ * <p>A loop-carried accumulator must be the argument of an operation, never its receiver: write {@code sum =
+ * part.add(sum)}. C2 can infer the class of such a receiver only from the type profile, and with an immature profile
+ * it permanently boxes every vector. This rule also applies to the distance kernels.
  *
- * <p>Classes here are not touched before {@link io.grape.vectors.kernel.Kernels#usesVectors} has said so: linking them loads the
- * incubator module's classes. Stateless, any thread; addresses are those of {@link io.grape.platform.AddressSpace#ALL}.
+ * <p>Use these classes only if {@link io.grape.vectors.kernel.Kernels#usesVectors} returns true, because linking them
+ * loads the incubator module. They are stateless and thread-safe. Addresses refer to
+ * {@link io.grape.platform.AddressSpace#ALL}.
  */
 @NullMarked
 package io.grape.vectors.graph.simd;

@@ -6,26 +6,26 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits until something is so. Stateless; the calling thread is the one that waits. */
+/** Blocks the calling thread until a condition is true. */
 public final class Await {
     private static final long POLL_INTERVAL_NS = 10_000_000;
 
     private Await() {}
 
     /**
-     * Asks every 10 ms until {@code condition} holds.
+     * Polls {@code condition} every 10 ms until it is true.
      *
-     * @param what      what is waited for, for the message
-     * @param timeout   how long at most
-     * @param condition asked on the calling thread
-     * @throws GrapeException TIMED_OUT if it did not come to hold, or the thread was interrupted
+     * @param what description of the condition, used in the error message
+     * @param timeout maximum time to wait
+     * @param condition evaluated on the calling thread
+     * @throws GrapeException with {@code TIMED_OUT} on timeout or interruption
      */
     public static void until(String what, Duration timeout, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new GrapeException(
-                        ErrorCode.TIMED_OUT, "waited " + timeout.toMillis() + " ms in vain for: " + what);
+                        ErrorCode.TIMED_OUT, "timed out after " + timeout.toMillis() + " ms waiting for: " + what);
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for: " + what);

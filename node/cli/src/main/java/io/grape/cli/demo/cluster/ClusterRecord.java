@@ -22,24 +22,24 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * The processes of a local cluster that was left running, as a file in its directory, so that another process can find and
- * stop them.
+ * Describes the processes of a detached local cluster. Stored in the cluster directory so that a later command can
+ * find and stop them.
  *
- * @param members by ascending id
+ * @param members nodes in ascending id order
  */
 public record ClusterRecord(List<Member> members) {
     private static final String FILE = "cluster.yaml";
 
     /**
-     * One process.
+     * A node process.
      *
-     * @param nodeId    the node
-     * @param processId of the operating system
-     * @param startedMs when the process began, epoch milliseconds: a later process with the same number is another one
-     * @param endpoint  host:port for clients
+     * @param nodeId node id
+     * @param processId OS process id
+     * @param startedMs process start time in epoch milliseconds, used to detect pid reuse
+     * @param endpoint client address as host:port
      */
     public record Member(int nodeId, long processId, long startedMs, String endpoint) {
-        /** Returns the process if it is still there. */
+        /** Returns the process if it is still alive. */
         public Optional<ProcessHandle> process() {
             return ProcessHandle.of(processId)
                     .filter(found -> beginningMs(found) == startedMs)
@@ -54,7 +54,7 @@ public record ClusterRecord(List<Member> members) {
                 .orElse(0L);
     }
 
-    /** Returns the processes of a cluster that runs. */
+    /** Creates a record of a running cluster. */
     public static ClusterRecord of(LocalCluster cluster) {
         List<Member> members = new ArrayList<>();
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
@@ -66,7 +66,7 @@ public record ClusterRecord(List<Member> members) {
         return new ClusterRecord(members);
     }
 
-    /** Writes the file. */
+    /** Writes this record to {@code cluster.yaml} in the given directory. */
     public void write(Path directory) throws IOException {
         List<Map<String, Object>> nodes = new ArrayList<>();
         for (Member member : members) {
@@ -82,10 +82,10 @@ public record ClusterRecord(List<Member> members) {
     }
 
     /**
-     * Reads the file.
+     * Reads the record from a cluster directory.
      *
-     * @return nothing if there is no such cluster
-     * @throws GrapeException INVALID_CONFIGURATION if the file is not one that {@link #write} made
+     * @return the record, or empty if the file does not exist
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file is malformed
      */
     public static Optional<ClusterRecord> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
@@ -97,7 +97,7 @@ public record ClusterRecord(List<Member> members) {
             tree = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
         } catch (YamlEngineException malformed) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, file + " is not YAML: " + malformed.getMessage(), malformed);
+                    ErrorCode.INVALID_CONFIGURATION, file + " is not valid YAML: " + malformed.getMessage(), malformed);
         }
         List<Member> members = new ArrayList<>();
         if (tree instanceof Map<?, ?> map && map.get("nodes") instanceof List<?> nodes) {
@@ -112,25 +112,25 @@ public record ClusterRecord(List<Member> members) {
             }
         }
         if (members.isEmpty()) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + " names no node: remove it");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + " lists no nodes; delete the file and try again");
         }
         return Optional.of(new ClusterRecord(members));
     }
 
-    /** Returns where the nodes listen. */
+    /** Returns the node endpoints. */
     public List<String> endpoints() {
         return members.stream().map(Member::endpoint).toList();
     }
 
-    /** Returns the members whose processes are there. */
+    /** Returns the members whose processes are alive. */
     public List<Member> running() {
         return members.stream().filter(member -> member.process().isPresent()).toList();
     }
 
     /**
-     * Sends SIGTERM to all, waits, and sends SIGKILL to those that are still there.
+     * Sends SIGTERM to all nodes, then SIGKILL to any that are still alive after the timeout.
      *
-     * @return how many had to be killed
+     * @return the number of nodes that required SIGKILL
      */
     public int stop(Duration timeout) {
         List<ProcessHandle> processes =

@@ -7,30 +7,30 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What cluster is wanted.
+ * Specification of a {@link LocalCluster}.
  *
- * @param nodes      number of processes, 1 to 9; an even number tolerates no more failures than the odd one below it
- * @param directory  holds everything: one folder a node with its configuration, data and log
- * @param program    of each process; it is given {@code serve --config FILE}
+ * @param nodes number of processes, 1 to 9; an even count tolerates no more failures than the next lower odd count
+ * @param directory root directory, with one subdirectory per node for its configuration, data and log
+ * @param program command that starts a node; {@code serve --config FILE} is appended
  * @param syncPolicy force, async or none
  */
 public record ClusterSpec(int nodes, Path directory, List<String> program, String syncPolicy) {
     private static final int MOST_NODES = 9;
 
-    /** Checks the number of nodes. */
+    /** Validates the node count. */
     public ClusterSpec {
         if (nodes < 1 || nodes > MOST_NODES) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "nodes: must be 1 to " + MOST_NODES + ", not " + nodes);
+                    ErrorCode.INVALID_CONFIGURATION, "the number of nodes must be 1 to " + MOST_NODES + ", got " + nodes);
         }
         program = List.copyOf(program);
     }
 
     /**
-     * A cluster of processes with the class path and the options of this one.
+     * Creates a specification whose nodes inherit this JVM's class path and options.
      *
-     * @param mainClass  the program of each
-     * @param jvmOptions after those of this process, for example the heap
+     * @param mainClass main class of the node processes
+     * @param jvmOptions additional JVM options, such as the heap size
      */
     public ClusterSpec(int nodes, Path directory, String mainClass, String syncPolicy, List<String> jvmOptions) {
         this(nodes, directory, JavaCommand.of(mainClass, jvmOptions), syncPolicy);

@@ -2,9 +2,12 @@ package io.grape.cli.demo.cluster;
 
 import java.util.List;
 
-/** Where on this machine the nodes of a {@link LocalCluster} run. Thread: the cluster's. */
+/**
+ * Determines the address and launch command of each node in a {@link LocalCluster}. Called on the thread that
+ * controls the cluster.
+ */
 public interface Hosts {
-    /** All beside this process. */
+    /** Runs every node directly on the loopback interface. */
     Hosts LOOPBACK = new Hosts() {
         @Override
         public String address(int nodeId) {
@@ -20,6 +23,9 @@ public interface Hosts {
     /** Returns the address that a node listens on. */
     String address(int nodeId);
 
-    /** Returns what runs a program on the host of a node. The process that is started must become the program, so that signals reach it. */
+    /**
+     * Returns the command that runs a program on a node's host. Any wrapper must {@code exec} the program so that
+     * signals reach it.
+     */
     List<String> command(int nodeId, List<String> program);
 }

@@ -16,11 +16,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Node processes on this machine, numbered from 1, each with its own directory, configuration, data and log.
+ * Manages a cluster of local node processes. Nodes are numbered from 1, and each has its own configuration, data
+ * directory and log.
  *
- * <p>Whatever ends this process also ends them: {@link #close}, a shutdown hook for Ctrl-C, and for SIGKILL each node
- * itself, which is told to stop with its parent. {@link #leaveRunning} lifts this for good. One thread; {@link #close} may
- * also be called by a shutdown hook.
+ * <p>Unless {@link #leaveRunning} is called, {@link #close} or a shutdown hook stops the nodes. Nodes of a
+ * non-detachable cluster also watch the parent process, so they exit even if it receives SIGKILL.
+ *
+ * <p>Not thread-safe, except that a shutdown hook may call {@link #close}.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -42,16 +44,16 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Chooses ports on loopback and writes the configuration of each node; starts nothing.
+     * Allocates loopback ports and writes each node's configuration without starting any process.
      *
-     * @param keepable {@link #leaveRunning} may be called; the nodes are not told to stop with this process
+     * @param keepable whether {@link #leaveRunning} is allowed; if true, nodes do not watch the parent process
      * @throws IOException if the directory cannot be written or no port is free
      */
     public static LocalCluster create(ClusterSpec spec, boolean keepable) throws IOException {
         return create(spec, Hosts.LOOPBACK, keepable);
     }
 
-    /** As the other one, on any hosts. */
+    /** Like {@link #create(ClusterSpec, boolean)}, but places the nodes on the given hosts. */
     public static LocalCluster create(ClusterSpec spec, Hosts hosts, boolean keepable) throws IOException {
         LocalCluster cluster = new LocalCluster(spec, hosts, FreePorts.find(spec.nodes()), keepable);
         for (int nodeId = 1; nodeId <= spec.nodes(); nodeId++) {
@@ -67,7 +69,7 @@ public final class LocalCluster implements AutoCloseable {
                 "serve", "--config", NodeProcess.configuration(directory).toString()));
         if (!keepable) {
             command.addAll(
-                    List.of("--stop-with", Long.toString(ProcessHandle.current().pid())));
+                    List.of("--parent-pid", Long.toString(ProcessHandle.current().pid())));
         }
         NodeProcess process = new NodeProcess(nodeId, directory, command);
         Files.writeString(NodeProcess.configuration(directory), configuration(nodeId, process.dataDirectory()));
@@ -75,17 +77,17 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Chooses a port for one more node and writes its configuration: that of the last node, and that it joins. It is started once group 0 has
-     * been told of it.
+     * Allocates a port for a joining node and derives its configuration from that of the last initial member. The
+     * caller must register the node with the metadata group and then start it.
      *
-     * @return its number
+     * @return the new node's id
      * @throws IOException if the directory cannot be written or no port is free
      */
     public int addJoining() throws IOException {
         Path last = NodeProcess.configuration(spec.directory().resolve("node-" + spec.nodes()));
         int nodeId = processes.size() + 1;
         List<Integer> free = FreePorts.find(ports.size() + 1);
-        free.removeAll(ports); // a node that is down holds its port no more
+        free.removeAll(ports); // ports of stopped nodes appear to be free
         ports.add(free.getFirst());
         NodeProcess process = prepare(nodeId);
         String itself = "    - { id: " + nodeId + ", endpoint: \"" + endpoint(nodeId) + "\", joining: true }\n";
@@ -116,14 +118,14 @@ public final class LocalCluster implements AutoCloseable {
                 """.formatted(nodeId, members, dataDirectory.toString().replace("'", "''"), spec.syncPolicy());
     }
 
-    /** Ends a node that has left the cluster, for good: it is not started, asked or waited for any more. */
+    /** Permanently stops a node that was removed from the cluster and excludes it from {@link #nodeIds}. */
     public void retire(int nodeId) {
         stop(nodeId, STOP_TIMEOUT);
         kill(nodeId);
         retired.add(nodeId);
     }
 
-    /** Returns the nodes that are part of the cluster, running or not, ascending. */
+    /** Returns the ids of all nodes that are not retired, running or not, in ascending order. */
     public List<Integer> nodeIds() {
         return IntStream.rangeClosed(1, size())
                 .filter(nodeId -> !retired.contains(nodeId))
@@ -131,27 +133,27 @@ public final class LocalCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the number of nodes, running or not, with those that were added and those that have left. */
+    /** Returns the number of nodes ever created, including stopped and retired nodes. */
     public int size() {
         return processes.size();
     }
 
-    /** Returns where a node listens, as host:port. */
+    /** Returns a node's endpoint as host:port. */
     public String endpoint(int nodeId) {
         return hosts.address(nodeId) + ":" + ports.get(nodeId - 1);
     }
 
-    /** Returns where the nodes of the cluster listen, by ascending id. */
+    /** Returns the endpoints of the current nodes in ascending id order. */
     public List<String> endpoints() {
         return nodeIds().stream().map(this::endpoint).toList();
     }
 
-    /** Returns where a node's data lies. */
+    /** Returns a node's data directory. */
     public Path dataDirectory(int nodeId) {
         return node(nodeId).dataDirectory();
     }
 
-    /** Returns the file that holds what a node printed. */
+    /** Returns the file that captures a node's stdout and stderr. */
     public Path log(int nodeId) {
         return node(nodeId).log();
     }
@@ -161,12 +163,12 @@ public final class LocalCluster implements AutoCloseable {
         return node(nodeId).pid();
     }
 
-    /** Returns whether a node's process is there. */
+    /** Returns whether a node's process is alive. */
     public boolean isRunning(int nodeId) {
         return node(nodeId).isRunning();
     }
 
-    /** Starts every node that does not run. */
+    /** Starts every node that is not running. */
     public void startAll() throws IOException {
         for (int nodeId : nodeIds()) {
             if (!isRunning(nodeId)) {
@@ -175,47 +177,46 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a node that does not run, on the data that it left. */
+    /** Starts a stopped node with its existing data. */
     public void start(int nodeId) throws IOException {
         node(nodeId).start();
     }
 
-    /** Sends SIGKILL to a node and waits until it is gone. */
+    /** Sends SIGKILL to a node and waits for it to exit. */
     public void kill(int nodeId) {
         node(nodeId).kill();
     }
 
-    /** Sends SIGTERM to a node and waits; returns its exit code, or -1 if it is still there after the timeout. */
+    /** Sends SIGTERM to a node and waits for it to exit. Returns the exit code, or -1 on timeout. */
     public int stop(int nodeId, Duration timeout) {
         return node(nodeId).stop(timeout);
     }
 
     /**
-     * Checks that every node that was started is still there.
+     * Checks that every node is running.
      *
-     * @throws GrapeException IO_FAILURE with the end of the log of the one that is not
+     * @throws GrapeException with {@code IO_FAILURE} and the node's last log lines if a node has exited
      */
     public void requireRunning() {
         for (int nodeId : nodeIds()) {
             if (!isRunning(nodeId)) {
                 throw new GrapeException(
                         ErrorCode.IO_FAILURE,
-                        "node " + nodeId + " ended; the last lines of " + log(nodeId) + ":\n"
-                                + node(nodeId).logTail());
+                        "node " + nodeId + " exited unexpectedly; last lines of " + log(nodeId) + ":\n" + node(nodeId).logTail());
             }
         }
     }
 
-    /** Decides that the processes stay when this is closed and when this process ends. */
+    /** Detaches the nodes, so that they keep running after {@link #close} and after this process exits. */
     public void leaveRunning() {
         if (!keepable) {
-            throw new IllegalStateException("the nodes were told to stop with this process");
+            throw new IllegalStateException("the cluster was not created as detachable");
         }
         left = true;
         endOnShutdown.close();
     }
 
-    /** Ends what runs, unless it is to be left running: SIGTERM to all, then SIGKILL to whoever is slow. */
+    /** Stops all nodes unless they are detached. Sends SIGTERM, then SIGKILL after a timeout. */
     @Override
     public void close() {
         if (!left) {
@@ -224,7 +225,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** A node that may finish also removes its media driver's files, of which memory-backed file systems hold few. */
+    /** Tries SIGTERM first, because a clean shutdown deletes the media driver's files and frees limited tmpfs space. */
     private void endAll() {
         processes.forEach(NodeProcess::terminate);
         processes.forEach(process -> process.stop(STOP_TIMEOUT));
@@ -233,7 +234,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private NodeProcess node(int nodeId) {
         if (nodeId < 1 || nodeId > processes.size()) {
-            throw new IllegalArgumentException("no node " + nodeId + " in 1 to " + processes.size());
+            throw new IllegalArgumentException("unknown node " + nodeId + "; valid ids are 1 to " + processes.size());
         }
         return processes.get(nodeId - 1);
     }

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of a {@link LocalCluster}: where it lives, and its process while there is one.
+ * The directory and OS process of one node in a {@link LocalCluster}.
  *
- * <p>One thread, except that {@link #kill} may also be called by a shutdown hook.
+ * <p>Not thread-safe, except that a shutdown hook may call {@link #kill}.
  */
 final class NodeProcess {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
@@ -44,7 +44,7 @@ final class NodeProcess {
     /** Starts the process; its output is appended to the log. */
     void start() throws IOException {
         if (isRunning()) {
-            throw new IllegalStateException("node " + nodeId + " runs already");
+            throw new IllegalStateException("node " + nodeId + " is already running");
         }
         process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -63,7 +63,7 @@ final class NodeProcess {
         return current == null ? -1 : current.pid();
     }
 
-    /** Sends SIGKILL and waits until the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         Process current = process;
         if (current != null) {
@@ -80,7 +80,7 @@ final class NodeProcess {
         }
     }
 
-    /** Sends SIGTERM and waits; returns the exit code, or -1 if the process is still there. */
+    /** Sends SIGTERM and waits for the process to exit. Returns the exit code, or -1 on timeout. */
     int stop(Duration timeout) {
         Process current = process;
         if (current == null) {
@@ -90,7 +90,7 @@ final class NodeProcess {
         return awaitExit(current, timeout) ? current.exitValue() : -1;
     }
 
-    /** Returns the last lines of the log, for a message about a node that did not come up. */
+    /** Returns the last lines of the log, for use in error messages. */
     String logTail() {
         try (Stream<String> lines = Files.lines(log())) {
             List<String> all = lines.toList();

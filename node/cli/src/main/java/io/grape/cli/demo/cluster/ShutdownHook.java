@@ -1,6 +1,6 @@
 package io.grape.cli.demo.cluster;
 
-/** An action for the case that the process is told to end in the middle; closing it withdraws the action. */
+/** A JVM shutdown hook that is deregistered on {@link #close}. */
 public final class ShutdownHook implements AutoCloseable {
     private final Thread thread;
 
@@ -8,21 +8,21 @@ public final class ShutdownHook implements AutoCloseable {
         this.thread = thread;
     }
 
-    /** Registers {@code action}; it runs on a thread of its own, beside the other hooks. */
+    /** Registers {@code action} to run on its own thread at shutdown, concurrently with other hooks. */
     public static ShutdownHook add(String name, Runnable action) {
         Thread thread = new Thread(action, name);
         Runtime.getRuntime().addShutdownHook(thread);
         return new ShutdownHook(thread);
     }
 
-    /** Withdraws the action, unless the process is ending already and runs it. */
+    /** Deregisters the hook, unless shutdown is already in progress. */
     @Override
-    @SuppressWarnings("EmptyCatch") // the only way to ask whether the process is ending
+    @SuppressWarnings("EmptyCatch") // the exception is the only way to detect a shutdown in progress
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);
         } catch (IllegalStateException ending) {
-            // The hook runs now; there is nothing to withdraw.
+            // The hook is already running.
         }
     }
 }

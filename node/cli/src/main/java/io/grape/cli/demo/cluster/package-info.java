@@ -1,8 +1,8 @@
 /**
- * A cluster of real node processes on this machine: started, killed, stopped and restarted by number.
+ * Starts, stops, kills and restarts local node processes. Start at {@link io.grape.cli.demo.cluster.LocalCluster}.
  *
- * <p>The demo, the system tests and the chaos runs use it, each on one thread. It knows how a process is started and
- * what a node's configuration file says; it knows nothing of collections, writes or searches.
+ * <p>Used from a single thread by the demo, the system tests and the chaos tests. This package handles only processes
+ * and configuration files; it sends no client requests.
  */
 @NullMarked
 package io.grape.cli.demo.cluster;

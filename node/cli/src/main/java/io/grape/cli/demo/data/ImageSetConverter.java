@@ -23,11 +23,12 @@ public final class ImageSetConverter {
     private ImageSetConverter() {}
 
     /**
-     * Converts a pair of files to {@code target}.
+     * Converts an image file and its label file to {@code target}.
      *
-     * @return one line for people: what was written
-     * @throws IOException    if a file cannot be read or written
-     * @throws GrapeException DATA_CORRUPT if a source is not such a file or the two differ in length
+     * @return a one-line summary
+     * @throws IOException if a file cannot be read or written
+     * @throws GrapeException with {@code DATA_CORRUPT} if an input is not valid IDX or the image and label counts
+     *     differ
      */
     public static String convert(Path images, Path labels, Path target) throws IOException {
         ByteBuffer pixels = ByteBuffer.wrap(Files.readAllBytes(images));
@@ -35,13 +36,13 @@ public final class ImageSetConverter {
         int count = axes(images, pixels, IMAGES_MAGIC, 3);
         long pixelsOfOne = (long) pixels.getInt(Integer.BYTES * 2) * pixels.getInt(Integer.BYTES * 3);
         if (pixelsOfOne > VectorFile.MAX_DIMENSION) {
-            throw malformed(images, "an image of " + pixelsOfOne + " pixels; the limit is " + VectorFile.MAX_DIMENSION);
+            throw malformed(images, "images have " + pixelsOfOne + " pixels; the maximum is " + VectorFile.MAX_DIMENSION);
         }
         int dimension = (int) pixelsOfOne;
         if (axes(labels, digits, LABELS_MAGIC, 1) != count
                 || digits.remaining() != count
                 || pixels.remaining() != (long) count * dimension) {
-            throw malformed(images, "its length, or that of " + labels + ", is not what their headers say");
+            throw malformed(images, "the size of this file or of " + labels + " does not match the IDX headers");
         }
         List<String> names = new ArrayList<>(count);
         while (digits.hasRemaining()) {
@@ -59,7 +60,7 @@ public final class ImageSetConverter {
         }
     }
 
-    /** Checks the magic number, skips the axes and returns the length of the first. */
+    /** Validates the header, positions the buffer after it and returns the length of the first axis. */
     private static int axes(Path path, ByteBuffer file, int magic, int axes) {
         int headerLength = Integer.BYTES * (1 + axes);
         if (file.remaining() < headerLength || file.getInt(0) != magic) {
@@ -69,7 +70,7 @@ public final class ImageSetConverter {
         for (int axis = 1; axis <= axes; axis++) {
             int length = file.getInt(Integer.BYTES * axis);
             if (length < 1 || length > file.remaining()) {
-                throw malformed(path, "axis " + axis + " has length " + length);
+                throw malformed(path, "axis " + axis + " has invalid length " + length);
             }
         }
         file.position(headerLength);

@@ -6,13 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How one row of a vector file is stored. All values are little-endian.
- *
- * <p>Stateless: any thread may call it.
- */
+/** Encoding of the rows in a vector file. All values are little-endian. Thread-safe. */
 public enum VectorEncoding {
-    /** Four bytes a component, IEEE 754 binary32: exact for what was a float. */
+    /** Four bytes per dimension, IEEE 754 binary32. Lossless. */
     FLOAT32(0) {
         @Override
         int rowLengthBytes(int dimension) {
@@ -34,8 +30,8 @@ public enum VectorEncoding {
         }
     },
     /**
-     * A float32 scale, then two bytes a component: {@code component = scale * int16}, where {@code scale} maps the
-     * row's largest magnitude to 32767. The error is at most half a scale step, 1.5e-5 of that magnitude.
+     * A float32 scale followed by two bytes per dimension: {@code value = scale * int16}. The scale maps the row's
+     * largest magnitude to 32767, so the error is at most half a step, or 1.5e-5 of that magnitude.
      */
     INT16_SCALED(1) {
         @Override
@@ -69,7 +65,7 @@ public enum VectorEncoding {
             }
         }
     },
-    /** One byte a component, 0 to 255: exact for image bytes; anything else is refused. */
+    /** One unsigned byte per dimension, for pixel data. Accepts only integers from 0 to 255. */
     UINT8(2) {
         @Override
         int rowLengthBytes(int dimension) {
@@ -81,7 +77,7 @@ public enum VectorEncoding {
             for (float component : row) {
                 int value = (int) component;
                 if (value != component || value < 0 || value > 255) {
-                    throw new IllegalArgumentException("not a whole number from 0 to 255: " + component);
+                    throw new IllegalArgumentException("UINT8 requires integers from 0 to 255, got " + component);
                 }
                 target.put((byte) value);
             }
@@ -106,12 +102,12 @@ public enum VectorEncoding {
         this.code = code;
     }
 
-    /** Returns the number that stands for this encoding in the file's header. */
+    /** Returns the code stored in the file header. */
     int code() {
         return code;
     }
 
-    /** Returns the encoding with this number, or null if there is none. */
+    /** Returns the encoding with the given code, or null if the code is unknown. */
     static @Nullable VectorEncoding ofCode(int code) {
         for (VectorEncoding encoding : values()) {
             if (encoding.code == code) {
@@ -121,12 +117,12 @@ public enum VectorEncoding {
         return null;
     }
 
-    /** Returns the bytes of one row. */
+    /** Returns the encoded size of a row in bytes. */
     abstract int rowLengthBytes(int dimension);
 
-    /** Appends one row to {@code target}, which is little-endian and has room for it. */
+    /** Appends a row to {@code target}, which must be little-endian and have enough space remaining. */
     abstract void encode(float[] row, ByteBuffer target);
 
-    /** Reads the row that begins at {@code offset} of {@code file} into {@code row}, whose length is the dimension. */
+    /** Decodes the row at {@code offset} into {@code row}, whose length must equal the dimension. */
     abstract void decode(MemorySegment file, long offset, float[] row);
 }

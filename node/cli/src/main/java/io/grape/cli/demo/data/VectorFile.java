@@ -16,27 +16,26 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a file of labelled vectors through a mapping.
+ * Memory-mapped reader for {@code .gvec} files of labelled vectors.
  *
  * <pre>
  * VectorFile v1, little-endian
- * offset             size  field          meaning
- *      0                8  magic          ASCII GRAPEVEC
- *      8                4  formatVersion  1
- *     12                4  encoding       code of VectorEncoding
- *     16                4  count          rows, at least 1
- *     20                4  dimension      components of each row, 1 to 4096
- *     24                8  labelsOffset   64 + count * row length, cross-checked
- *     32                8  fileLength     bytes of the whole file, cross-checked
- *     40               24  reserved       zero
- *     64   count * length  rows           as the encoding says, in the order of the labels
- * labelsOffset      varies labels         for each row: one length byte (0 to 255), then that many bytes of UTF-8
- * fileLength - 4        4  crc            CRC32C of every byte before it
+ *         offset            size  field          meaning
+ *              0               8  magic          ASCII GRAPEVEC
+ *              8               4  formatVersion  1
+ *             12               4  encoding       VectorEncoding code
+ *             16               4  count          number of rows, at least 1
+ *             20               4  dimension      1 to 4096
+ *             24               8  labelsOffset   64 + count * row length
+ *             32               8  fileLength     total size in bytes
+ *             40              24  reserved       zero
+ *             64  count * length  rows           encoded vectors, in label order
+ *   labelsOffset          varies  labels         per row: a length byte (0 to 255), then UTF-8 bytes
+ * fileLength - 4               4  crc            CRC32C of all preceding bytes
  * </pre>
  *
- * <p>Rows begin at 64 so that a float32 row of a multiple of 16 components is aligned to a cache line. The whole file
- * is checked when it is opened; a damaged one is refused with DATA_CORRUPT, a newer one with DATA_FORMAT_UNSUPPORTED.
- * Any number of threads may read; nobody may read after {@link #close}.
+ * <p>Rows start at offset 64, so float32 rows whose dimension is a multiple of 16 are cache-line aligned.
+ * {@link #open} validates the entire file. Concurrent reads are safe until {@link #close} is called.
  */
 public final class VectorFile implements AutoCloseable {
     /** ASCII GRAPEVEC, read as a little-endian long. */
@@ -73,12 +72,13 @@ public final class VectorFile implements AutoCloseable {
     }
 
     /**
-     * Maps the file and checks all of it.
+     * Maps and validates a file.
      *
-     * @throws IOException    if it cannot be read
-     * @throws GrapeException DATA_CORRUPT or DATA_FORMAT_UNSUPPORTED, naming file, field, expected and found
+     * @throws IOException if the file cannot be read
+     * @throws GrapeException with {@code DATA_CORRUPT} if validation fails, or {@code DATA_FORMAT_UNSUPPORTED} if the
+     *     format version is too new
      */
-    @SuppressWarnings("MustBeClosedChecker") // the file closes the arena, or a failure does
+    @SuppressWarnings("MustBeClosedChecker") // the arena is closed by close() or on failure
     public static VectorFile open(Path path) throws IOException {
         Arena arena = Arena.ofShared();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
@@ -99,12 +99,12 @@ public final class VectorFile implements AutoCloseable {
         return labels.length;
     }
 
-    /** Returns the components of each row. */
+    /** Returns the vector dimension. */
     public int dimension() {
         return dimension;
     }
 
-    /** Returns how rows are stored. */
+    /** Returns the row encoding. */
     public VectorEncoding encoding() {
         return encoding;
     }
@@ -117,7 +117,7 @@ public final class VectorFile implements AutoCloseable {
     /** Reads a row, 0 to {@link #count()} - 1, into {@code target}, whose length must be the dimension. */
     public void vector(int row, float[] target) {
         if (target.length != dimension) {
-            throw new IllegalArgumentException("target holds " + target.length + " components, not " + dimension);
+            throw new IllegalArgumentException("target has " + target.length + " dimensions, expected " + dimension);
         }
         if (row < 0 || row >= labels.length) {
             throw new IndexOutOfBoundsException("row " + row + " of " + labels.length);
@@ -134,10 +134,10 @@ public final class VectorFile implements AutoCloseable {
     private static GrapeException corrupt(Path path, String field, Object expected, Object found) {
         return new GrapeException(
                 ErrorCode.DATA_CORRUPT,
-                path + ": damaged vector file: " + field + " should be " + expected + " but is " + found);
+                path + ": corrupt vector file: " + field + " should be " + expected + " but is " + found);
     }
 
-    /** The checks of one opening, in the order in which a field may be trusted. */
+    /** Validates a mapped file, checking each field before it is used. */
     private record Checker(Path path, MemorySegment file) {
         VectorFile open(Arena arena) {
             require("magic", MAGIC, file.get(LONG, 0));
@@ -145,7 +145,7 @@ public final class VectorFile implements AutoCloseable {
             if (version > FORMAT_VERSION) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + ": format version " + version + "; this program reads up to " + FORMAT_VERSION);
+                        path + ": unsupported format version " + version + "; the latest supported version is " + FORMAT_VERSION);
             }
             require("formatVersion", FORMAT_VERSION, version);
             long crcOffset = file.byteSize() - CRC_LENGTH;
@@ -161,7 +161,7 @@ public final class VectorFile implements AutoCloseable {
             long labelsOffset = HEADER_LENGTH + (long) count * encoding.rowLengthBytes(dimension);
             require("labelsOffset", labelsOffset, file.get(LONG, LABELS_OFFSET_OFFSET));
             if (labelsOffset + count > crcOffset) {
-                throw corrupt(path, "count", "at most what the file holds", count);
+                throw corrupt(path, "count", "consistent with the file size", count);
             }
             return new VectorFile(arena, file, encoding, dimension, labels(labelsOffset, crcOffset, count));
         }

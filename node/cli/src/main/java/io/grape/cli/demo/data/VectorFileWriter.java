@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a {@link VectorFile}, row by row, and measures what its encoding loses.
+ * Writes a {@link VectorFile} row by row and measures the encoding error.
  *
- * <p>The file appears under its name only when {@link #finish} succeeds; until then it is {@code <name>.part}, which
- * {@link #close} removes. One thread.
+ * <p>Data goes to {@code <name>.part}, which {@link #finish} renames atomically. {@link #close} deletes an unfinished
+ * file. Not thread-safe.
  */
 public final class VectorFileWriter implements AutoCloseable {
     private static final int BUFFER_LENGTH = 1 << 20;
@@ -37,7 +37,7 @@ public final class VectorFileWriter implements AutoCloseable {
     private double largestError;
     private double squaredErrors;
 
-    /** What was written: rows, components of each, bytes of the file, and the encoding's error for each component. */
+    /** Size of a finished file, and the maximum and root-mean-square encoding error per vector element. */
     public record Summary(
             int count, int dimension, long fileLengthBytes, double largestError, double meanSquareRootError) {}
 
@@ -53,15 +53,15 @@ public final class VectorFileWriter implements AutoCloseable {
     }
 
     /**
-     * Begins a file of one row for each label.
+     * Creates a writer that expects one row per label.
      *
-     * @throws IOException              if it cannot be made
-     * @throws IllegalArgumentException if there is no label, one is too long, or the dimension is out of range
+     * @throws IOException if the file cannot be created
+     * @throws IllegalArgumentException if there are no labels, a label is too long, or the dimension is out of range
      */
     public static VectorFileWriter create(Path target, VectorEncoding encoding, List<String> labels, int dimension)
             throws IOException {
         if (labels.isEmpty() || dimension < 1 || dimension > VectorFile.MAX_DIMENSION) {
-            throw new IllegalArgumentException(labels.size() + " labels, dimension " + dimension);
+            throw new IllegalArgumentException("expected at least one label and a dimension of 1 to " + VectorFile.MAX_DIMENSION + ", got " + labels.size() + " labels and dimension " + dimension);
         }
         byte[] labelBytes = encode(labels);
         FileChannel channel = FileChannel.open(
@@ -77,8 +77,7 @@ public final class VectorFileWriter implements AutoCloseable {
     /** Appends the next row, in the order of the labels. */
     public void add(float[] row) throws IOException {
         if (written == count || row.length != readBack.length) {
-            throw new IllegalArgumentException("row " + written + " of " + count + " with " + row.length
-                    + " components instead of " + readBack.length);
+            throw new IllegalArgumentException("cannot add row " + written + " with " + row.length + " dimensions; expected " + count + " rows of dimension " + readBack.length);
         }
         int rowLength = encoding.rowLengthBytes(row.length);
         if (buffer.remaining() < rowLength) {
@@ -95,10 +94,10 @@ public final class VectorFileWriter implements AutoCloseable {
         written++;
     }
 
-    /** Writes labels and checksum, forces the file and gives it its name. */
+    /** Writes the labels and checksum, syncs the file and renames it to its final name. */
     public Summary finish() throws IOException {
         if (written != count) {
-            throw new IllegalStateException(written + " rows were added, " + count + " were announced");
+            throw new IllegalStateException("expected " + count + " rows, got " + written);
         }
         flush();
         writeAndSum(ByteBuffer.wrap(labels));
@@ -112,7 +111,7 @@ public final class VectorFileWriter implements AutoCloseable {
         return new Summary(count, readBack.length, length, largestError, Math.sqrt(squaredErrors / components));
     }
 
-    /** Removes what was not finished. */
+    /** Closes the writer and deletes the temporary file if it was not finished. */
     @Override
     public void close() throws IOException {
         channel.close();
@@ -153,7 +152,7 @@ public final class VectorFileWriter implements AutoCloseable {
             byte[] text = label.getBytes(StandardCharsets.UTF_8);
             if (text.length > VectorFile.MAX_LABEL_LENGTH) {
                 throw new IllegalArgumentException(
-                        "label of " + text.length + " bytes; the limit is " + VectorFile.MAX_LABEL_LENGTH);
+                        "label is " + text.length + " bytes long; the maximum is " + VectorFile.MAX_LABEL_LENGTH);
             }
             bytes.write(text.length);
             bytes.write(text, 0, text.length);

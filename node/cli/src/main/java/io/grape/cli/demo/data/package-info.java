@@ -1,8 +1,9 @@
 /**
- * Files of labelled vectors: the layout, its reader and writer, and the converters that make them from published sets.
+ * Reader, writer and dataset converters for the {@code .gvec} format, which is specified in
+ * {@link io.grape.cli.demo.data.VectorFile}.
  *
- * <p>The demo and the benchmarks read these files; {@code grape convert} writes them. Every call is on the caller's
- * thread. Nothing here knows of clusters, clients or the network.
+ * <p>{@code grape convert} writes these files, and the demo and benchmarks read them. All work runs on the calling
+ * thread.
  */
 @NullMarked
 package io.grape.cli.demo.data;

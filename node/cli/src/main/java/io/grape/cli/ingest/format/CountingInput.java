@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The bytes of a file, and how many of them were taken. One thread. */
+/** File input stream that counts the bytes read, for progress reporting. Not thread-safe. */
 final class CountingInput extends FilterInputStream {
     private final long length;
     private long taken;
@@ -29,7 +29,7 @@ final class CountingInput extends FilterInputStream {
         return read;
     }
 
-    /** Returns how much of the file was taken, from 0 to 1. */
+    /** Returns the fraction of the file read, from 0 to 1. */
     double fraction() {
         return length == 0 ? 1 : Math.min(1, taken / (double) length);
     }

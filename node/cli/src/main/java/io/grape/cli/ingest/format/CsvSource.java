@@ -14,10 +14,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of .csv and .tsv: RFC 4180 as FastCSV reads it, UTF-8.
+ * Reads UTF-8 CSV and TSV files (RFC 4180) with FastCSV.
  *
- * <p>Every column is a component, except those of the id and the payload; or one column holds the whole vector, as numbers
- * with commas, semicolons or blanks between, in brackets or not. The first row is a header if no field of it is a number.
+ * <p>By default, each column other than the id and payload is one vector element. Alternatively, a single column
+ * contains the vector as numbers separated by commas, semicolons or whitespace, optionally in brackets. The first row
+ * is treated as a header if none of its fields is numeric.
  */
 final class CsvSource implements RowSource {
     private static final int MAX_FIELD = 1 << 20;
@@ -69,7 +70,7 @@ final class CsvSource implements RowSource {
                 return false;
             }
         }
-        // A row of one vector column has no number in it either, but brackets.
+        // A data row with a bracketed vector may also have no numeric field.
         return first.getFields().stream().noneMatch(field -> field.strip().startsWith("["));
     }
 
@@ -82,7 +83,7 @@ final class CsvSource implements RowSource {
         }
     }
 
-    /** Returns the place of a column from 0, or -1 if none is meant. */
+    /** Returns the zero-based index of a column, or -1 if none was requested and the default is absent. */
     private int column(@Nullable CsvRecord first, boolean isHeader, @Nullable String asked, @Nullable String usual) {
         String name = asked == null ? usual : asked;
         if (name == null || first == null) {
@@ -103,10 +104,7 @@ final class CsvSource implements RowSource {
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                path + ": has no column '" + asked + "'"
-                        + (isHeader
-                                ? ": its header is " + first.getFields()
-                                : "; it has no header, so name it by its number from 1"));
+                path + ": no column '" + asked + "'" + (isHeader ? "; available columns: " + first.getFields() : "; the file has no header, so use a 1-based column number"));
     }
 
     private @Nullable CsvRecord read() throws IOException {
@@ -114,7 +112,7 @@ final class CsvSource implements RowSource {
             return records.hasNext() ? records.next() : null;
         } catch (CsvParseException unreadable) {
             throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, path + ": after row " + row + ": " + unreadable.getMessage(), unreadable);
+                    ErrorCode.DATA_CORRUPT, path + ": parse error after row " + row + ": " + unreadable.getMessage(), unreadable);
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }
@@ -152,7 +150,7 @@ final class CsvSource implements RowSource {
             }
         }
         if (idColumn >= record.getFieldCount()) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no column " + (idColumn + 1) + " with the id");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "missing id column " + (idColumn + 1));
         }
         return true;
     }
@@ -175,8 +173,7 @@ final class CsvSource implements RowSource {
         } catch (NumberFormatException notANumber) {
             into.reject(
                     ErrorCode.MALFORMED_MESSAGE,
-                    "'" + PointIds.shorten(text) + "' in column " + (column + 1) + " is not a number"
-                            + (text.startsWith("[") ? "; --vector-column names a column of whole vectors" : ""));
+                    "'" + PointIds.shorten(text) + "' in column " + (column + 1) + " is not a number" + (text.startsWith("[") ? "; use --vector-column if this column contains the vector" : ""));
         }
     }
 

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A stretch of a file in memory that moves forward with the reading. A mapping would die with the process if the file were cut
- * while it is read; this says so instead. One thread.
+ * Sliding read buffer over a file. Unlike a memory mapping, it reports concurrent truncation as an exception instead
+ * of crashing the process. Not thread-safe.
  */
 final class FileWindow implements Closeable {
     private static final int LENGTH = 1 << 20;
@@ -30,21 +30,21 @@ final class FileWindow implements Closeable {
         this.fileLength = channel.size();
     }
 
-    /** Returns the length of the file when it was opened, bytes. */
+    /** Returns the file's length in bytes at the time it was opened. */
     long fileLength() {
         return fileLength;
     }
 
     /**
-     * Returns some bytes of the file, little-endian, valid until the next call.
+     * Returns a little-endian view of a byte range, valid until the next call.
      *
-     * @param position of the first one
-     * @param length   at most the window's
-     * @throws GrapeException DATA_CORRUPT if the file ends before
+     * @param position file offset of the first byte
+     * @param length number of bytes; must not exceed the buffer capacity
+     * @throws GrapeException with {@code DATA_CORRUPT} if the range extends past the end of the file
      */
     ByteBuffer at(long position, int length) throws IOException {
         if (length > LENGTH) {
-            throw new IllegalArgumentException(length + " bytes do not fit the window");
+            throw new IllegalArgumentException("read of " + length + " bytes exceeds the buffer capacity of " + LENGTH);
         }
         if (position < start || position + length > start + filled) {
             fill(position, length);
@@ -68,8 +68,7 @@ final class FileWindow implements Closeable {
         if (filled < least) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    path + ": ends at byte " + (position + filled) + " where byte " + (position + least)
-                            + " was to follow");
+                    path + ": unexpected end of file at byte " + (position + filled) + "; expected at least " + (position + least) + " bytes");
         }
     }
 

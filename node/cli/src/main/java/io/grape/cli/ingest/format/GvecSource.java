@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Our own files of labelled vectors; the label becomes the payload. The whole file is checked when it is opened. */
+/** Reads Grape's {@code .gvec} files, using each label as the payload. The entire file is validated on open. */
 final class GvecSource implements RowSource {
     private final VectorFile file;
     private final float[] components;

@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a two-dimensional data set of an HDF5 file, read by jHDF in blocks of about a mebibyte.
+ * Reads a two-dimensional HDF5 dataset with jHDF, in blocks of about 1 MiB.
  *
- * <p>jHDF reads files as a map: a file that is cut off while it is read may end the process. It believes a length before
- * it looks whether the file is that long, so a damaged one can ask for more than the heap; the allocation that fails for it
- * leaves nothing behind, and is told as damage.
+ * <p>jHDF memory-maps the file, so concurrent truncation can crash the process. It also allocates buffers from
+ * unvalidated lengths, so a corrupt file can cause an {@link OutOfMemoryError}. That failed allocation has no side
+ * effects and is reported as corruption.
  */
 final class Hdf5Source implements RowSource {
     private static final int BLOCK_BYTES = 1 << 20;
@@ -45,8 +45,7 @@ final class Hdf5Source implements RowSource {
             dataset = find(options.dataset());
             int[] shape = dataset.getDimensions();
             if (shape.length != 2 || shape[0] < 0 || shape[1] < 1 || shape[1] > InputRow.MAX_COMPONENTS) {
-                throw unsupported("has the shape " + java.util.Arrays.toString(shape)
-                        + "; rows of 1 to 4096 components are read");
+                throw unsupported("unsupported dataset shape " + java.util.Arrays.toString(shape) + "; expected a matrix with 1 to 4096 columns");
             }
             rows = shape[0];
             dimension = shape[1];
@@ -54,7 +53,7 @@ final class Hdf5Source implements RowSource {
             Class<?> type = dataset.getJavaType();
             if (!List.of(float.class, double.class, int.class, short.class, byte.class)
                     .contains(type)) {
-                throw unsupported("holds " + type.getSimpleName() + " components, which are not read");
+                throw unsupported("unsupported element type " + type.getSimpleName() + "; expected float, double, int, short or byte");
             }
         } catch (GrapeException told) {
             file.close();
@@ -82,8 +81,7 @@ final class Hdf5Source implements RowSource {
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                path + ": name one of its data sets: "
-                        + all.stream().map(Node::getName).toList());
+                path + ": select a dataset with --dataset; available datasets: " + all.stream().map(Node::getName).toList());
     }
 
     @Override
@@ -118,7 +116,7 @@ final class Hdf5Source implements RowSource {
                     into.add(component);
                 }
             }
-            default -> throw unsupported("gave " + block.getClass().getSimpleName());
+            default -> throw unsupported("unsupported block type " + block.getClass().getSimpleName());
         }
         row++;
         return true;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of files that can be taken in. */
+/** File formats supported for import. */
 public enum InputFormat {
     /** TEXMEX rows of float32. */
     FVECS,
@@ -24,23 +24,23 @@ public enum InputFormat {
     CSV,
     /** Tab-separated values. */
     TSV,
-    /** One JSON value a line. */
+    /** JSON Lines: one JSON value per line. */
     JSONL,
     /** Grape's labelled vectors. */
     GVEC,
-    /** A data set of an HDF5 file. */
+    /** An HDF5 dataset. */
     HDF5,
-    /** Columns of an Apache Parquet file. */
+    /** Apache Parquet. */
     PARQUET;
 
     private static final int SNIFFED = 512;
-    /** Rows that are looked at to find out how many components the file's vectors have. */
+    /** Maximum number of rows examined to detect the vector dimension. */
     private static final int ROWS_FOR_DIMENSION = 1000;
 
     /**
-     * Finds out what a file is: by its first bytes where they tell, else by its name, else by its text.
+     * Detects a file's format from its magic number, then its extension, then its content.
      *
-     * @throws GrapeException DATA_FORMAT_UNSUPPORTED if that does not tell
+     * @throws GrapeException with {@code DATA_FORMAT_UNSUPPORTED} if the format is not recognized
      */
     public static InputFormat detect(Path path) throws IOException {
         byte[] start;
@@ -57,7 +57,7 @@ public enum InputFormat {
         if (found == null) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    path + ": neither its first bytes nor its name tell what it is; name it with --format");
+                    path + ": cannot detect the file format; specify it with --format");
         }
         return found;
     }
@@ -102,10 +102,10 @@ public enum InputFormat {
     }
 
     /**
-     * Opens a file as this format.
+     * Opens a file in this format.
      *
-     * @throws IOException    if it cannot be read
-     * @throws GrapeException DATA_CORRUPT or DATA_FORMAT_UNSUPPORTED, with file, field, expected and found
+     * @throws IOException if the file cannot be read
+     * @throws GrapeException with {@code DATA_CORRUPT} or {@code DATA_FORMAT_UNSUPPORTED} if the file is invalid
      */
     @SuppressWarnings("MustBeClosedChecker")
     public RowSource open(Path path, ReadOptions options) throws IOException {
@@ -122,9 +122,9 @@ public enum InputFormat {
     }
 
     /**
-     * Returns how many components the vectors of a file have: as many as those of its first row that can be read.
+     * Returns the dimension of the first valid vector in a file.
      *
-     * @throws GrapeException DATA_CORRUPT if no row says
+     * @throws GrapeException with {@code DATA_CORRUPT} if none of the sampled rows has a valid vector
      */
     public int dimension(Path path, ReadOptions options) throws IOException {
         String why = "";
@@ -141,6 +141,6 @@ public enum InputFormat {
         }
         throw new GrapeException(
                 ErrorCode.DATA_CORRUPT,
-                path + ": none of its first " + ROWS_FOR_DIMENSION + " rows holds a vector" + why);
+                path + ": no valid vector in the first " + ROWS_FOR_DIMENSION + " rows" + why);
     }
 }

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row as it was read; used again for the next one. One thread.
+ * Mutable holder for one parsed row, reused across rows. Not thread-safe.
  *
- * <p>Invariant: a row is usable or has a reason why not, never both.
+ * <p>Invariant: a row is either valid or has a rejection reason.
  */
 public final class InputRow {
-    /** More components than any collection has: reading on would only cost memory. */
+    /** Largest dimension of any collection. Further elements are not stored. */
     static final int MAX_COMPONENTS = 4096;
 
     private long number;
@@ -25,7 +25,7 @@ public final class InputRow {
     private ErrorCode code = ErrorCode.OK;
     private String reason = "";
 
-    /** Begins a row whose id is its number until it is told otherwise. */
+    /** Clears the row and assigns the default id, {@code firstId + rowNumber}. */
     void begin(long rowNumber, long rowLine, long firstId) {
         number = rowNumber;
         line = rowLine;
@@ -44,12 +44,12 @@ public final class InputRow {
         hasId = true;
     }
 
-    /** The row says itself which point it is, and that was not read yet. */
+    /** Marks the id as unknown until an explicit id has been parsed. */
     void expectId() {
         hasId = false;
     }
 
-    /** The row does not say which point it is: it is that of its number. */
+    /** Accepts the default id, for a row that has no explicit id. */
     void idIsNumber() {
         hasId = true;
     }
@@ -58,12 +58,12 @@ public final class InputRow {
         payload = bytes;
     }
 
-    /** Forgets the components that were added. */
+    /** Discards the vector elements added so far. */
     void clearVector() {
         dimension = 0;
     }
 
-    /** Adds a component; beyond the most that there may be, it is counted and not kept. */
+    /** Appends a vector element. Elements beyond the maximum dimension are counted but not stored. */
     void add(float component) {
         if (dimension < MAX_COMPONENTS) {
             if (dimension == components.length) {
@@ -75,10 +75,10 @@ public final class InputRow {
     }
 
     /**
-     * Says why the row cannot be used; the first reason counts.
+     * Marks the row as invalid. Only the first rejection is kept.
      *
-     * @param why  what a cluster would say of it
-     * @param text for people
+     * @param why error code that the server would return
+     * @param text human-readable reason
      */
     public void reject(ErrorCode why, String text) {
         if (code == ErrorCode.OK) {
@@ -87,22 +87,22 @@ public final class InputRow {
         }
     }
 
-    /** Returns the place of the row in the file, from 0. */
+    /** Returns the zero-based row number. */
     public long number() {
         return number;
     }
 
-    /** Returns the line on which it begins, from 1, or 0 where there are no lines. */
+    /** Returns the 1-based line on which the row starts, or 0 for binary formats. */
     public long line() {
         return line;
     }
 
-    /** Returns whether it is known which point the row is; always so if it is usable. */
+    /** Returns whether the point id is known. Always true for a valid row. */
     public boolean hasId() {
         return hasId;
     }
 
-    /** Returns the upper 64 bits of the id; zero for numeric ones. */
+    /** Returns the upper 64 bits of the id, which are zero for numeric ids. */
     public long idMost() {
         return idMost;
     }
@@ -112,12 +112,12 @@ public final class InputRow {
         return idLeast;
     }
 
-    /** Returns how many components the row has. */
+    /** Returns the vector dimension. */
     public int dimension() {
         return dimension;
     }
 
-    /** Returns the components; valid until the next row is read. */
+    /** Returns the vector. The array is valid until the next row is read. */
     public float[] vector() {
         int kept = Math.min(dimension, MAX_COMPONENTS);
         if (components.length == kept) {
@@ -135,17 +135,17 @@ public final class InputRow {
         return payload;
     }
 
-    /** Returns whether the reader found nothing wrong with it. */
+    /** Returns whether the row has not been rejected. */
     public boolean isUsable() {
         return code == ErrorCode.OK;
     }
 
-    /** Returns why it cannot be used. */
+    /** Returns the rejection's error code, or {@code OK} for a valid row. */
     public ErrorCode code() {
         return code;
     }
 
-    /** Returns why it cannot be used, for people. */
+    /** Returns the rejection message, or an empty string for a valid row. */
     public String reason() {
         return reason;
     }

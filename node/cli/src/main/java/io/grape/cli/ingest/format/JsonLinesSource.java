@@ -14,10 +14,10 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * JSON Lines: an object a line with the fields vector, id and payload, or the array of the vector alone.
+ * Reads JSON Lines. Each line is an object with the fields vector, id and payload, or a bare vector array.
  *
- * <p>A payload that is a text is stored as its UTF-8; any other value is stored as the JSON that stands there. Empty lines are
- * no rows. A line that is not such JSON is a row that cannot be used; the next line is read on.
+ * <p>A string payload is stored as UTF-8, and any other value as its raw JSON. Blank lines are skipped. A malformed
+ * line produces a rejected row, and reading continues.
  */
 final class JsonLinesSource implements RowSource {
     private final JsonFactory json = new JsonFactory();
@@ -62,10 +62,10 @@ final class JsonLinesSource implements RowSource {
         try (JsonParser tokens = json.createParser(ObjectReadContext.empty(), lines.bytes(), 0, lines.length())) {
             parse(tokens, into);
             if (into.isUsable() && tokens.nextToken() != null) {
-                into.reject(ErrorCode.MALFORMED_MESSAGE, "something stands after the JSON value");
+                into.reject(ErrorCode.MALFORMED_MESSAGE, "trailing content after the JSON value");
             }
         } catch (JacksonException malformed) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "not JSON: " + malformed.getOriginalMessage());
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "invalid JSON: " + malformed.getOriginalMessage());
         }
         return true;
     }
@@ -78,7 +78,7 @@ final class JsonLinesSource implements RowSource {
             return;
         }
         if (first != JsonToken.START_OBJECT) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "neither an object nor an array");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "expected a JSON object or array");
             return;
         }
         boolean hasId = false;
@@ -104,10 +104,10 @@ final class JsonLinesSource implements RowSource {
             }
         }
         if (!hasVector) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + vectorField + "'");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "missing field '" + vectorField + "'");
         }
         if (needsId && !hasId) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + idField + "'");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "missing field '" + idField + "'");
         }
         if (!hasId && into.isUsable()) {
             into.idIsNumber();
@@ -120,7 +120,7 @@ final class JsonLinesSource implements RowSource {
             if (token == null || !token.isNumeric()) {
                 into.reject(
                         ErrorCode.MALFORMED_MESSAGE,
-                        "component " + into.dimension() + " is " + token + " instead of a number");
+                        "vector element " + into.dimension() + " is " + token + ", expected a number");
                 return;
             }
             into.add((float) tokens.getDoubleValue());
@@ -132,7 +132,7 @@ final class JsonLinesSource implements RowSource {
         if (value == JsonToken.VALUE_NUMBER_INT || value == JsonToken.VALUE_STRING) {
             PointIds.read(tokens.getString(), into);
         } else {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "'" + idField + "' is neither a whole number nor a text");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "'" + idField + "' must be an integer or a string");
         }
     }
 

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** Cuts a stream into lines without ever holding more than one line, or more than a bound of it. One thread. */
+/** Splits a stream into lines, buffering one line of bounded length at a time. Not thread-safe. */
 final class LineReader implements Closeable {
-    /** Longest line that is kept, bytes. */
+    /** Maximum line length in bytes. */
     static final int MAX_LENGTH = 4 << 20;
 
     private final InputStream in;
@@ -23,7 +23,7 @@ final class LineReader implements Closeable {
         this.in = in;
     }
 
-    /** Reads the next line, without its end; returns false if there is none. */
+    /** Reads the next line, excluding the newline. Returns false at the end of the stream. */
     boolean next() throws IOException {
         length = 0;
         isTooLong = false;
@@ -63,22 +63,22 @@ final class LineReader implements Closeable {
         length += count;
     }
 
-    /** Returns the array that holds the line from 0; valid until the next one. */
+    /** Returns the buffer that contains the line at offset 0. Valid until the next line is read. */
     byte[] bytes() {
         return line;
     }
 
-    /** Returns the bytes of the line. */
+    /** Returns the line length in bytes. */
     int length() {
         return length;
     }
 
-    /** Returns whether the line is longer than is kept. */
+    /** Returns whether the line exceeded {@link #MAX_LENGTH}. */
     boolean isTooLong() {
         return isTooLong;
     }
 
-    /** Returns whether there is nothing but blanks in it. */
+    /** Returns whether the line contains only whitespace. */
     boolean isBlank() {
         for (int i = 0; i < length; i++) {
             if (line[i] > ' ' || line[i] < 0) {
@@ -88,7 +88,7 @@ final class LineReader implements Closeable {
         return !isTooLong;
     }
 
-    /** Returns the number of the line, from 1. */
+    /** Returns the 1-based line number. */
     long number() {
         return number;
     }

@@ -10,23 +10,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an .npy file says of itself: format versions 1 to 3 of NumPy Enhancement Proposal 1.
+ * Header of a NumPy {@code .npy} file, format versions 1 to 3 (NumPy Enhancement Proposal 1).
  *
  * <pre>
  * offset    size  field          meaning
  *      0       6  magic          0x93 NUMPY
  *      6       2  version        major, minor
- *      8  2 or 4  headerLength   uint16 in version 1, uint32 after it
- *             n   header         a Python dictionary: descr, fortran_order, shape
+ *      8  2 or 4  headerLength   uint16 in version 1, uint32 in later versions
+ *              n  header         Python dictionary: descr, fortran_order, shape
  * </pre>
  *
- * @param type       of one component
- * @param rows       of the array
- * @param dimension  components of each row, 1 to 4096
- * @param dataOffset first byte of the first row
+ * @param type element type
+ * @param rows number of rows
+ * @param dimension elements per row, 1 to 4096
+ * @param dataOffset file offset of the first row
  */
 record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
-    /** Bytes of the magic and the version. */
+    /** Combined length of the magic and version fields in bytes. */
     private static final int PREFIX = 8;
 
     private static final int MAX_HEADER = 64 * 1024;
@@ -35,7 +35,7 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
     private static final Pattern SHAPE =
             Pattern.compile("'shape'\\s*:\\s*\\(\\s*(\\d{1,18})\\s*,\\s*(\\d{1,9})\\s*,?\\s*\\)");
 
-    /** The types of components that are read. */
+    /** Supported element types. */
     enum Type {
         /** IEEE 754 binary16. */
         FLOAT16("<f2", 2),
@@ -73,24 +73,24 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
 
     static NpyHeader read(Path path, FileWindow file) throws IOException {
         if (file.fileLength() < PREFIX + Integer.BYTES) {
-            throw corrupt(path, "is too short for its header");
+            throw corrupt(path, "file is too short to contain an .npy header");
         }
         ByteBuffer start = file.at(0, PREFIX + Integer.BYTES);
         byte[] magic = new byte[6];
         start.get(magic);
         if (magic[0] != (byte) 0x93 || !"NUMPY".equals(new String(magic, 1, 5, StandardCharsets.US_ASCII))) {
-            throw corrupt(path, "does not begin with the magic of .npy");
+            throw corrupt(path, "not an .npy file: wrong magic number");
         }
         int major = start.get();
         start.get();
         if (major < 1 || major > 3) {
             throw new GrapeException(
-                    ErrorCode.DATA_FORMAT_UNSUPPORTED, path + ": .npy version " + major + "; 1 to 3 are read");
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED, path + ": unsupported .npy version " + major + "; supported versions are 1 to 3");
         }
         long headerLength = major == 1 ? start.getShort() & 0xFFFF : start.getInt() & 0xFFFF_FFFFL;
         int headerOffset = PREFIX + (major == 1 ? Short.BYTES : Integer.BYTES);
         if (headerLength > MAX_HEADER || headerOffset + headerLength > file.fileLength()) {
-            throw corrupt(path, "has a header of " + headerLength + " bytes, beyond its end or beyond " + MAX_HEADER);
+            throw corrupt(path, "header length " + headerLength + " exceeds the file size or the limit of " + MAX_HEADER + " bytes");
         }
         byte[] header = new byte[(int) headerLength];
         file.at(headerOffset, header.length).get(header);
@@ -108,26 +108,25 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
         if (type == null) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    path + ": components of type '" + descr + "'; <f2, <f4, <f8, |i1 and |u1 are read");
+                    path + ": unsupported dtype '" + descr + "'; supported types are <f2, <f4, <f8, |i1 and |u1");
         }
         if (find(path, ORDER, "fortran_order", header).group(1).equals("True")) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    path + ": is in Fortran order; save it with numpy.ascontiguousarray");
+                    path + ": Fortran order is not supported; convert the array with numpy.ascontiguousarray");
         }
-        Matcher shape = find(path, SHAPE, "shape of two numbers", header);
+        Matcher shape = find(path, SHAPE, "2-D shape", header);
         long rows = Long.parseLong(shape.group(1));
         int dimension = Integer.parseInt(shape.group(2));
         if (dimension < 1 || dimension > InputRow.MAX_COMPONENTS) {
             throw corrupt(
-                    path, "has rows of " + dimension + " components; 1 to " + InputRow.MAX_COMPONENTS + " are read");
+                    path, "invalid vector dimension " + dimension + "; expected 1 to " + InputRow.MAX_COMPONENTS);
         }
         long rowLength = (long) dimension * type.bytes;
         if ((fileLength - dataOffset) % rowLength != 0 || (fileLength - dataOffset) / rowLength != rows) {
             throw corrupt(
                     path,
-                    "should hold " + rows + " rows of " + rowLength + " bytes from byte " + dataOffset + " but is "
-                            + fileLength + " bytes long");
+                    "header declares " + rows + " rows of " + rowLength + " bytes at offset " + dataOffset + ", but the file size is " + fileLength + " bytes");
         }
         return new NpyHeader(type, rows, dimension, dataOffset);
     }
@@ -135,7 +134,7 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
     private static Matcher find(Path path, Pattern pattern, String what, String header) {
         Matcher matcher = pattern.matcher(header);
         if (!matcher.find()) {
-            throw corrupt(path, "has no " + what + " in its header: an array of two dimensions is read");
+            throw corrupt(path, "header has no " + what + "; expected an array with two dimensions");
         }
         return matcher;
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** The rows of a two-dimensional .npy array. */
+/** Reads the rows of a two-dimensional NumPy {@code .npy} array. */
 final class NpySource implements RowSource {
     private final FileWindow file;
     private final NpyHeader header;

@@ -21,18 +21,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a Parquet file, read by Hardwood: one column holds the vector as a list of numbers, or every column that is neither id nor payload
- * is a component. Not compressed, or with gzip or Snappy, which is what most writers do unless told otherwise.
+ * Reads Parquet files with Hardwood. The vector is either one list column or all numeric columns other than the id
+ * and payload. Supports uncompressed, gzip and Snappy data.
  *
- * <p>A row group is read and decoded a page at a time, by one thread of the library's. A damaged file may ask for more memory than there is; the
- * allocation that fails for it leaves nothing behind, and is told as damage.
+ * <p>One library thread decodes row groups a page at a time. A corrupt file can cause an {@link OutOfMemoryError};
+ * that failed allocation has no side effects and is reported as corruption.
  */
 final class ParquetSource implements RowSource {
     private static final int THREADS = 1;
     private static final Set<PhysicalType> NUMBERS =
             EnumSet.of(PhysicalType.FLOAT, PhysicalType.DOUBLE, PhysicalType.INT32, PhysicalType.INT64);
 
-    /** What the library says where a decompressor is not on the class path, or a codec or encoding is unknown to it. */
+    /** Thrown by Hardwood for an unknown codec or encoding, or a decompressor that is not on the class path. */
     private static final Set<Class<?>> NOT_KNOWN =
             Set.of(UnsupportedOperationException.class, NoClassDefFoundError.class);
 
@@ -64,7 +64,7 @@ final class ParquetSource implements RowSource {
         try {
             rows = file.getFileMetaData().numRows();
             if (rows < 0) {
-                throw refused(ErrorCode.DATA_CORRUPT, "claims to have " + rows + " rows");
+                throw refused(ErrorCode.DATA_CORRUPT, "invalid row count " + rows);
             }
             columns(file.getFileSchema().getRootNode());
             reader = file.rowReader();
@@ -95,19 +95,18 @@ final class ParquetSource implements RowSource {
         if (list == null && components.isEmpty()) {
             throw refused(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    "has no column '" + vectorColumn + "' that is a list of numbers, and no columns of numbers; it has "
-                            + root.children().stream().map(SchemaNode::name).toList());
+                    "no list column '" + vectorColumn + "' and no numeric columns; use --vector-column to select one of " + root.children().stream().map(SchemaNode::name).toList());
         }
         if (list != null
                 && !(list.getListElement() instanceof PrimitiveNode element && NUMBERS.contains(element.type()))) {
             throw refused(
-                    ErrorCode.DATA_FORMAT_UNSUPPORTED, "holds something else than numbers in '" + list.name() + "'");
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED, "column '" + list.name() + "' is not a list of numbers");
         }
     }
 
     private void require(@Nullable String asked, @Nullable SchemaNode found) {
         if (asked != null && found == null) {
-            throw refused(ErrorCode.INVALID_CONFIGURATION, "has no column '" + asked + "' that can be read as asked");
+            throw refused(ErrorCode.INVALID_CONFIGURATION, "column '" + asked + "' is missing or has an unsupported type");
         }
     }
 
@@ -116,7 +115,7 @@ final class ParquetSource implements RowSource {
         try {
             if (!reader.hasNext()) {
                 if (row != rows) {
-                    throw refused(ErrorCode.DATA_CORRUPT, "ends after row " + row + " of " + rows);
+                    throw refused(ErrorCode.DATA_CORRUPT, "unexpected end of file after " + row + " of " + rows + " rows");
                 }
                 return false;
             }
@@ -142,7 +141,7 @@ final class ParquetSource implements RowSource {
         into.expectId();
         String name = id.name();
         if (reader.isNull(name)) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + name + "'");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + name + "' is null");
             return;
         }
         switch (id.type()) {
@@ -156,7 +155,7 @@ final class ParquetSource implements RowSource {
         for (PrimitiveNode column : components) {
             String name = column.name();
             if (reader.isNull(name)) {
-                into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + name + "'");
+                into.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + name + "' is null");
                 return;
             }
             switch (column.type()) {
@@ -170,14 +169,14 @@ final class ParquetSource implements RowSource {
 
     private void readList(GroupNode column, InputRow into) {
         if (reader.isNull(column.name())) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "there is no '" + column.name() + "'");
+            into.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + column.name() + "' is null");
             return;
         }
         PqList numbers = Objects.requireNonNull(reader.getList(column.name()));
         int size = numbers.size();
         for (int i = 0; i < size; i++) {
             if (numbers.isNull(i)) {
-                into.reject(ErrorCode.MALFORMED_MESSAGE, "component " + i + " is null instead of a number");
+                into.reject(ErrorCode.MALFORMED_MESSAGE, "vector element " + i + " is null");
                 return;
             }
             into.add(((Number) numbers.get(i)).floatValue());
@@ -231,7 +230,7 @@ final class ParquetSource implements RowSource {
             if (NOT_KNOWN.contains(each.getClass())) {
                 return new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + ": " + each.getMessage() + "; write it without compression, or with gzip or Snappy",
+                        path + ": " + each.getMessage() + "; rewrite the file uncompressed, or with gzip or Snappy",
                         cause);
             }
         }

@@ -3,7 +3,7 @@ package io.grape.cli.ingest.format;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.UUID;
 
-/** Reads ids that stand as text: an unsigned 64-bit number, or a UUID. */
+/** Parses textual point ids: unsigned 64-bit integers or UUIDs. */
 final class PointIds {
     private static final int UUID_LENGTH = 36;
 
@@ -23,13 +23,13 @@ final class PointIds {
                 return;
             }
         } catch (IllegalArgumentException neither) {
-            // Told below: the row is given back with the reason.
+            // The row is rejected below.
         }
         row.reject(
-                ErrorCode.MALFORMED_MESSAGE, "'" + shorten(id) + "' is neither a number from 0 to 2^64-1 nor a UUID");
+                ErrorCode.MALFORMED_MESSAGE, "invalid id '" + shorten(id) + "': expected an unsigned 64-bit integer or a UUID");
     }
 
-    /** Returns a text that fits a message. */
+    /** Truncates text for use in an error message. */
     static String shorten(String text) {
         return text.length() <= 40 ? text : text.substring(0, 40) + "...";
     }

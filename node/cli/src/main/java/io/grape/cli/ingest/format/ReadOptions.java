@@ -3,16 +3,15 @@ package io.grape.cli.ingest.format;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a file is to be read.
+ * Options for parsing an input file. Columns are identified by name or, in CSV and TSV, by 1-based number.
  *
- * @param format        what it is, or null to find out
- * @param idColumn      name of the column or field of the ids, or the column's number from 1; null: id where there is one, else
- *                      the row's number
- * @param vectorColumn  name or number of the column that holds the whole vector; null: the field vector, or every column that
- *                      is neither id nor payload
- * @param payloadColumn name or number of the column or field of the payloads; null: the field payload, or none
- * @param dataset       path of the data set in an HDF5 file; null: train, or the only one
- * @param firstId       id of the first row where rows have none
+ * @param format file format, or null to detect it
+ * @param idColumn id column; if null, {@code id} if present, otherwise the row number
+ * @param vectorColumn vector column; if null, {@code vector} or all columns other than the id and payload, depending
+ *     on the format
+ * @param payloadColumn payload column; if null, {@code payload} or none, depending on the format
+ * @param dataset HDF5 dataset path; if null, {@code train} or the file's only dataset
+ * @param firstId first id to assign when rows have no ids
  */
 public record ReadOptions(
         @Nullable InputFormat format,
@@ -21,6 +20,6 @@ public record ReadOptions(
         @Nullable String payloadColumn,
         @Nullable String dataset,
         long firstId) {
-    /** Nothing is told: all is found out. */
+    /** Detects the format and uses the default columns. */
     public static final ReadOptions DEFAULTS = new ReadOptions(null, null, null, null, null, 0);
 }

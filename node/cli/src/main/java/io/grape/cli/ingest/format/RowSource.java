@@ -3,27 +3,29 @@ package io.grape.cli.ingest.format;
 import java.io.IOException;
 
 /**
- * The rows of a file, in the file's order, each time the same. One thread.
+ * Iterates over the rows of a file in file order. Repeated reads of a file must produce identical rows. Not
+ * thread-safe.
  */
 public interface RowSource extends AutoCloseable {
     /**
      * Reads the next row.
      *
-     * @param row is filled; it says by itself if it cannot be used
+     * @param row receives the data, and is marked as rejected if the row is invalid
      * @return false at the end of the file
-     * @throws IOException if the disk fails
-     * @throws io.grape.codecs.GrapeException DATA_CORRUPT, with the place, if no further row can be found
+     * @throws IOException if the file cannot be read
+     * @throws io.grape.codecs.GrapeException with {@code DATA_CORRUPT} and the position if corruption prevents
+     *     further reading
      */
     boolean next(InputRow row) throws IOException;
 
     /**
-     * Passes over rows that were read in an earlier run.
+     * Skips rows that an earlier run processed.
      *
-     * @param count how many; the file must have as many
+     * @param count number of rows to skip; must not exceed the number remaining
      */
     void skip(long count) throws IOException;
 
-    /** Returns how far the reading is, from 0 to 1. */
+    /** Returns the fraction of the file read, from 0 to 1. */
     double fraction();
 
     @Override

@@ -7,16 +7,17 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The files of the TEXMEX corpus: .fvecs, .bvecs and .ivecs.
+ * Reads the {@code .fvecs}, {@code .bvecs} and {@code .ivecs} formats of the TEXMEX corpus
+ * (http://corpus-texmex.irisa.fr).
  *
  * <pre>
- * one row, little-endian, all rows of one length
- * offset         size  field
- *      0            4  dimension   1 to 4096, the same in every row
- *      4   n * 4 or 1  components  float32, uint8 or int32
+ * Row layout, little-endian
+ * offset        size  field      meaning
+ *      0           4  dimension  n, 1 to 4096; identical in every row
+ *      4  n * 4 or n  elements   float32, int32 or uint8
  * </pre>
  *
- * <p>Described at http://corpus-texmex.irisa.fr. A whole number beyond 2^24 loses its last bits in a float32.
+ * <p>Integers above 2^24 lose precision when converted to float32.
  */
 final class VecsSource implements RowSource {
     private final FileWindow file;
@@ -39,8 +40,7 @@ final class VecsSource implements RowSource {
             rowCount = file.fileLength() / rowLength;
             long rest = file.fileLength() % rowLength;
             if (rest != 0) {
-                throw corrupt("ends " + rest + " bytes into row " + rowCount + " of " + rowLength
-                        + " bytes: it is cut off, or not of this kind");
+                throw corrupt("file ends " + rest + " bytes into row " + rowCount + " (row size " + rowLength + " bytes); it is truncated or in a different format");
             }
         } catch (IOException | RuntimeException failure) {
             file.close();
@@ -50,11 +50,11 @@ final class VecsSource implements RowSource {
 
     private int readDimension() throws IOException {
         if (file.fileLength() == 0) {
-            throw corrupt("is empty");
+            throw corrupt("file is empty");
         }
         int found = file.at(0, Integer.BYTES).getInt();
         if (found < 1 || found > InputRow.MAX_COMPONENTS) {
-            throw corrupt("begins with dimension " + found + ", which should be 1 to " + InputRow.MAX_COMPONENTS);
+            throw corrupt("invalid dimension " + found + " in the first row; expected 1 to " + InputRow.MAX_COMPONENTS);
         }
         return found;
     }
@@ -68,8 +68,7 @@ final class VecsSource implements RowSource {
         ByteBuffer bytes = file.at(offset, rowLength);
         int found = bytes.getInt();
         if (found != dimension) {
-            throw corrupt("row " + row + " at byte " + offset + " has dimension " + found + ", the first row has "
-                    + dimension);
+            throw corrupt("row " + row + " at byte " + offset + " has dimension " + found + ", but the first row has " + dimension);
         }
         into.begin(row, 0, firstId);
         switch (kind) {

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file for the reader of Parquet, read by position and not mapped: one that is cut off while it is read ends in an exception and not with the
- * process. Any thread.
+ * Parquet input that uses positional reads instead of a memory mapping, so concurrent truncation causes an exception
+ * rather than a crash. Thread-safe.
  */
 final class WindowedFile implements InputFile {
     private final Path path;
@@ -25,19 +25,19 @@ final class WindowedFile implements InputFile {
 
     @Override
     public void open() {
-        // It was, when it was made.
+        // The constructor already opened the channel.
     }
 
     @Override
     public ByteBuffer readRange(long offset, int count) throws IOException {
         if (offset < 0 || count < 0 || offset > length - count) {
             throw new EOFException(
-                    count + " bytes are to stand at offset " + offset + ", and the file has " + length + " bytes");
+                    "cannot read " + count + " bytes at offset " + offset + "; the file size is " + length + " bytes");
         }
         ByteBuffer bytes = ByteBuffer.allocate(count);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, offset + bytes.position()) < 0) {
-                throw new EOFException("the file was cut off at offset " + (offset + bytes.position()));
+                throw new EOFException("file was truncated at offset " + (offset + bytes.position()));
             }
         }
         return bytes.flip();

@@ -1,8 +1,8 @@
 /**
- * Readers of files of vectors: each gives one row after the other, with a reason where a row cannot be used.
+ * Streaming readers for vector file formats. Start at {@link io.grape.cli.ingest.format.InputFormat}.
  *
- * <p>Called by one thread for each source. They hold one window of the file in memory, whatever its length, and know nothing
- * of clusters. A row that is wrong is told in the row; a file that cannot be read on is a DATA_CORRUPT.
+ * <p>Each reader is used by one thread and buffers only part of the file. An invalid row is returned with a rejection
+ * reason. Corruption that prevents further reading fails with {@code DATA_CORRUPT}.
  */
 @NullMarked
 package io.grape.cli.ingest.format;

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a stand-in for the node that prints its arguments and waits. */
+/** Tests process management with a stub node that prints its arguments and waits. */
 class LocalClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -25,8 +25,8 @@ class LocalClusterTest {
         try (LocalCluster cluster = create(2, WaitingProgram.class)) {
             assertThat(cluster.pid(1)).isEqualTo(-1);
             cluster.startAll();
-            awaitPrinted(cluster, 1, "begun");
-            awaitPrinted(cluster, 2, "begun");
+            awaitPrinted(cluster, 1, "started");
+            awaitPrinted(cluster, 2, "started");
 
             cluster.requireRunning();
             assertThat(cluster.pid(1)).isNotEqualTo(cluster.pid(2));
@@ -40,7 +40,7 @@ class LocalClusterTest {
             assertThat(cluster.log(2))
                     .content()
                     .contains("serve --config " + configuration)
-                    .contains("--stop-with " + ProcessHandle.current().pid());
+                    .contains("--parent-pid " + ProcessHandle.current().pid());
         }
     }
 
@@ -48,7 +48,7 @@ class LocalClusterTest {
     void aKilledNodeIsGoneAndCanBeStartedAgain() throws IOException {
         try (LocalCluster cluster = create(1, WaitingProgram.class)) {
             cluster.startAll();
-            awaitPrinted(cluster, 1, "begun");
+            awaitPrinted(cluster, 1, "started");
             long first = cluster.pid(1);
             cluster.kill(1);
             assertThat(cluster.isRunning(1)).isFalse();
@@ -56,7 +56,7 @@ class LocalClusterTest {
             assertThat(cluster.log(1)).content().doesNotContain("ended");
 
             cluster.start(1);
-            assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("runs already");
+            assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("is already running");
             assertThat(cluster.pid(1)).isNotEqualTo(first);
         }
     }
@@ -66,7 +66,7 @@ class LocalClusterTest {
         try (LocalCluster cluster = create(1, WaitingProgram.class)) {
             assertThat(cluster.stop(1, PATIENCE)).isZero();
             cluster.startAll();
-            awaitPrinted(cluster, 1, "begun");
+            awaitPrinted(cluster, 1, "started");
             assertThat(cluster.stop(1, PATIENCE)).isEqualTo(143);
             assertThat(cluster.log(1)).content().contains("ended");
         }
@@ -85,12 +85,12 @@ class LocalClusterTest {
     void aNodeThatFailsIsReportedWithTheEndOfItsLog() throws IOException {
         try (LocalCluster cluster = create(1, FailingProgram.class)) {
             cluster.startAll();
-            Await.until("the end of the node", PATIENCE, () -> !cluster.isRunning(1));
+            Await.until("the node to exit", PATIENCE, () -> !cluster.isRunning(1));
             assertThatThrownBy(cluster::requireRunning)
                     .isInstanceOfSatisfying(
                             GrapeException.class,
                             fault -> assertThat(fault.code()).isEqualTo(ErrorCode.IO_FAILURE))
-                    .hasMessageContaining("node 1 ended")
+                    .hasMessageContaining("node 1 exited")
                     .hasMessageContaining("the port is taken");
         }
     }
@@ -100,7 +100,7 @@ class LocalClusterTest {
         assertThatThrownBy(() -> create(0, WaitingProgram.class)).hasMessageContaining("1 to 9");
         assertThatThrownBy(() -> create(10, WaitingProgram.class)).hasMessageContaining("1 to 9");
         try (LocalCluster cluster = create(1, WaitingProgram.class)) {
-            assertThatThrownBy(() -> cluster.kill(2)).hasMessageContaining("no node 2");
+            assertThatThrownBy(() -> cluster.kill(2)).hasMessageContaining("unknown node 2");
             assertThat(cluster.size()).isEqualTo(1);
         }
     }
@@ -137,12 +137,12 @@ class LocalClusterTest {
         public static void main(String... arguments) throws InterruptedException {
             System.out.println(String.join(" ", arguments));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("ended")));
-            System.out.println("begun");
+            System.out.println("started");
             Thread.currentThread().join();
         }
     }
 
-    /** Says why, and fails. */
+    /** Prints an error and exits with a failure code. */
     static final class FailingProgram {
         public static void main(String... arguments) {
             System.out.println("the port is taken");

@@ -20,7 +20,7 @@ class ImageSetConverterTest {
     void eachImageBecomesARowLabelledWithItsDigit() throws IOException {
         String summary = convert(images(2, 2, 3, 12), labels(2, 7, 0));
 
-        assertThat(summary).contains("2 vectors of 6 components");
+        assertThat(summary).contains("2 vectors of 6 dimensions");
         try (VectorFile file = VectorFile.open(directory.resolve("target.gvec"))) {
             assertThat(file.label(0)).isEqualTo("7");
             assertThat(file.label(1)).isEqualTo("0");
@@ -54,7 +54,7 @@ class ImageSetConverterTest {
                 directory.resolve("target.gvec"));
     }
 
-    /** The pixels count up from 240. */
+    /** Returns an IDX image file whose pixel values increase from 240. */
     private static byte[] images(int count, int height, int width, int pixels) {
         ByteBuffer file = ByteBuffer.allocate(16 + pixels)
                 .putInt(0x803)

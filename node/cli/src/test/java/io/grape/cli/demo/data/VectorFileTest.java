@@ -56,7 +56,7 @@ class VectorFileTest {
                 }
             }
         }
-        // 0.001 beside 1000 is lost altogether; the summary says so.
+        // In a row that contains 1000, the value 0.001 is quantized to zero.
         assertThat(summary.largestError()).isBetween(0.0009, 0.0011);
     }
 
@@ -133,14 +133,14 @@ class VectorFileTest {
                 bytes -> bytes.put(64 + 24, (byte) 0),
                 bytes -> bytes.put(64 + 25, (byte) 0xFF),
                 bytes -> bytes.putInt(VectorFile.COUNT_OFFSET, 1).putInt(VectorFile.DIMENSION_OFFSET, 6),
-                // 36 bytes of rows instead of 24 leave room for fewer labels than there are rows.
+                // With 36 bytes of rows instead of 24, the remaining space cannot hold one label per row.
                 bytes -> bytes.putInt(VectorFile.COUNT_OFFSET, 9)
                         .putInt(VectorFile.DIMENSION_OFFSET, 1)
                         .putLong(VectorFile.LABELS_OFFSET_OFFSET, 64 + 36));
         for (int i = 0; i < damages.size(); i++) {
             Files.write(file, good);
             rewrite(damages.get(i));
-            assertCorrupt("damage " + i);
+            assertCorrupt("corruption " + i);
         }
     }
 
@@ -154,7 +154,7 @@ class VectorFileTest {
         try (VectorFile opened = VectorFile.open(file)) {
             assertThatThrownBy(() -> opened.vector(2, new float[3])).isInstanceOf(IndexOutOfBoundsException.class);
             assertThatThrownBy(() -> opened.vector(-1, new float[3])).isInstanceOf(IndexOutOfBoundsException.class);
-            assertThatThrownBy(() -> opened.vector(0, new float[4])).hasMessageContaining("4 components");
+            assertThatThrownBy(() -> opened.vector(0, new float[4])).hasMessageContaining("4 dimensions");
         }
     }
 
@@ -164,8 +164,8 @@ class VectorFileTest {
         try (VectorFileWriter writer =
                 VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("one", "two"), 3)) {
             writer.add(ROWS[0]);
-            assertThatThrownBy(writer::finish).hasMessageContaining("1 rows were added, 2 were announced");
-            assertThatThrownBy(() -> writer.add(new float[2])).hasMessageContaining("2 components");
+            assertThatThrownBy(writer::finish).hasMessageContaining("expected 2 rows, got 1");
+            assertThatThrownBy(() -> writer.add(new float[2])).hasMessageContaining("2 dimensions");
         }
         try (var files = Files.list(directory)) {
             assertThat(files).containsExactly(file);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WordSetConverterTest {
-    /** The words in another order than the vectors, as in the real file nothing forbids. */
+    /** Lists words and vectors in different orders, which the format allows. */
     private static final String SOURCE = """
             {"precision":8,"l2NormIndex":2,"wordIndex":3,"size":4,"dimensions":2,
              "words":["the","u.s.","x","paris"],
@@ -34,7 +34,7 @@ class WordSetConverterTest {
     void rowsComeInTheOrderOfTheWords() throws IOException {
         String summary = convert(SOURCE, new Selection(false, 3));
 
-        assertThat(summary).contains("3 vectors of 2 components", "largest 0.00e+00");
+        assertThat(summary).contains("3 vectors of 2 dimensions", "max 0.00e+00");
         try (VectorFile file = VectorFile.open(target())) {
             assertThat(file.count()).isEqualTo(3);
             assertThat(file.label(0)).isEqualTo("the");

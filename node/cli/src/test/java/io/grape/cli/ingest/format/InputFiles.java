@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** Makes the bytes of input files. */
+/** Builds the contents of input files for tests. */
 public final class InputFiles {
     private InputFiles() {}
 
@@ -100,7 +100,7 @@ public final class InputFiles {
         }
     }
 
-    /** One of the files that stand beside the tests. */
+    /** Loads a Parquet fixture from the test resources. */
     static byte[] parquet(String name) throws IOException {
         try (InputStream in = InputFiles.class.getResourceAsStream("/parquet/" + name)) {
             return Objects.requireNonNull(in, name).readAllBytes();

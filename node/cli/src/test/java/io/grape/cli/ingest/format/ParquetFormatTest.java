@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The files were written by hyparquet-writer 0.17, another implementation: 300 rows of id, vector and payload in row groups of 128 with Snappy; lists of
- * doubles with gzip; columns of numbers; one that claims to be compressed with zstd; one without numbers.
+ * Tests the Parquet reader with fixtures from an independent implementation, hyparquet-writer 0.17. They cover Snappy
+ * (300 rows in row groups of 128), gzip with lists of doubles, scalar columns, a file marked as zstd, and a file
+ * without numeric columns.
  */
 class ParquetFormatTest {
     @TempDir
@@ -35,8 +36,8 @@ class ParquetFormatTest {
         assertThat(rows).hasSize(300);
         assertThat(rows.get(150)).isEqualTo(new Rows.Seen(150, 0, 1150, Rows.floats(150, 150.5f, -150), "row 150", ""));
         assertThat(rows.get(151).payload()).isEmpty();
-        assertThat(rows.get(7).reason()).contains("no 'vector'");
-        assertThat(rows.get(8).reason()).contains("component 1 is null");
+        assertThat(rows.get(7).reason()).contains("column 'vector' is null");
+        assertThat(rows.get(8).reason()).contains("element 1 is null");
         assertThat(rows.get(9).vector()).isEmpty();
     }
 
@@ -67,7 +68,7 @@ class ParquetFormatTest {
 
         assertThat(rows.getFirst()).isEqualTo(new Rows.Seen(0, 0, 7, Rows.floats(1, 0.5f, -1), "", ""));
         assertThat(rows.get(1).idMost()).isEqualTo(0x123e4567e89b12d3L);
-        assertThat(rows.get(2).reason()).contains("'x' is neither a number");
+        assertThat(rows.get(2).reason()).contains("invalid id 'x'");
     }
 
     @Test

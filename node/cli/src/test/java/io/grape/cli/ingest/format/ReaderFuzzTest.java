@@ -13,13 +13,16 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever bytes a file holds: its rows, or a refusal that names the file. Never another failure, never without end. */
+/**
+ * Fuzzes the file readers. Every input must either produce rows or be rejected with an error that names the file; any
+ * other exception or a hang is a bug.
+ */
 @Tag("fuzz")
 class ReaderFuzzTest {
     private static final Set<ErrorCode> ALLOWED =
             Set.of(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED, ErrorCode.INVALID_CONFIGURATION);
 
-    /** {@code -Dgrape.fuzz.factor=100} runs a hundred times as many. */
+    /** Iteration multiplier, set with {@code -Dgrape.fuzz.factor}. */
     private static final int FACTOR = Integer.getInteger("grape.fuzz.factor", 1);
 
     @Test

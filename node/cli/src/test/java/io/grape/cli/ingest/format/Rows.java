@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Reads whole files for tests. */
 final class Rows {
-    /** What is left of a row. */
+    /** Copy of a parsed row. */
     record Seen(long number, long idMost, long id, List<Float> vector, String payload, String reason) {}
 
     private Rows() {}

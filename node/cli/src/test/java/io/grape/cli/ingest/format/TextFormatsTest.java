@@ -56,7 +56,7 @@ class TextFormatsTest {
     void aFileWithoutAUsableRowSaysWhatIsWrongWithTheFirst() throws IOException {
         Path file = file("whole.csv", "id,vector\n1,\"[1,2,3]\"\n");
         assertThatThrownBy(() -> InputFormat.CSV.dimension(file, ReadOptions.DEFAULTS))
-                .hasMessageContaining("row 0: '[1,2,3]' in column 2 is not a number; --vector-column names");
+                .hasMessageContaining("row 0: '[1,2,3]' in column 2 is not a number; use --vector-column");
     }
 
     @Test
@@ -66,14 +66,14 @@ class TextFormatsTest {
                 .extracting(Rows.Seen::reason)
                 .containsExactly(
                         "",
-                        "'nine' is neither a number from 0 to 2^64-1 nor a UUID",
+                        "invalid id 'nine': expected an unsigned 64-bit integer or a UUID",
                         "'one' in column 2 is not a number",
                         "",
                         "");
         assertThat(Rows.read(file, ReadOptions.DEFAULTS).get(3).vector()).isEmpty();
         Path narrow = file("narrow.csv", "1,2\n");
         assertThat(Rows.read(narrow, columns("9", null, null)).getFirst().reason())
-                .contains("no column 9");
+                .contains("missing id column 9");
         assertThatThrownBy(() -> Rows.read(file, columns("absent", null, null)))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("no column 'absent'");
@@ -120,12 +120,12 @@ class TextFormatsTest {
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
                 .extracting(Rows.Seen::reason)
                 .satisfiesExactly(
-                        reason -> assertThat(reason).contains("component 1"),
-                        reason -> assertThat(reason).contains("'id' is neither"),
-                        reason -> assertThat(reason).contains("no 'vector'"),
-                        reason -> assertThat(reason).contains("not JSON"),
-                        reason -> assertThat(reason).contains("stands after"),
-                        reason -> assertThat(reason).contains("neither an object"),
+                        reason -> assertThat(reason).contains("element 1"),
+                        reason -> assertThat(reason).contains("'id' must be an integer or a string"),
+                        reason -> assertThat(reason).contains("missing field 'vector'"),
+                        reason -> assertThat(reason).contains("invalid JSON"),
+                        reason -> assertThat(reason).contains("trailing content"),
+                        reason -> assertThat(reason).contains("expected a JSON object or array"),
                         reason -> assertThat(reason).contains("'-1'"),
                         reason -> assertThat(reason).contains("not an array"),
                         reason -> assertThat(reason).isEmpty());
@@ -133,7 +133,7 @@ class TextFormatsTest {
                 .isEmpty();
         Path keyed = file("keyed.jsonl", "{\"vector\":[1]}\n");
         assertThat(Rows.read(keyed, columns("key", null, null)).getFirst().reason())
-                .contains("no 'key'");
+                .contains("missing field 'key'");
     }
 
     @Test
@@ -160,7 +160,7 @@ class TextFormatsTest {
         assertThat(InputFormat.JSONL.dimension(file, ReadOptions.DEFAULTS)).isEqualTo(1);
         Path none = file("none.jsonl", "{}\n");
         assertThatThrownBy(() -> InputFormat.JSONL.dimension(none, ReadOptions.DEFAULTS))
-                .hasMessageContaining("none of its");
+                .hasMessageContaining("no valid vector");
         assertThat("ä".getBytes(StandardCharsets.UTF_8)).hasSize(2);
     }
 }
